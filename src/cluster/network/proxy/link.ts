@@ -1,6 +1,8 @@
 // The faults of a directed link, and a model of how TCP reacts to them.
 
-import { linkLatency, type LinkSettings } from '../../real/latency.js';
+import { linkLatency } from '../../real/latency.js';
+import type { LinkChange } from '../../real/runtime.js';
+import { afterChange, isSlowed, type LinkState, type Traffic } from '../link-state.js';
 
 /** The maximum extra delay of data that a clogged link releases in `spread` mode. */
 const SPREAD_MS = 20;
@@ -13,22 +15,14 @@ export const GIVE_UP_MS = 10_000;
 
 /** The current state of a directed link. */
 export class LinkCondition {
-  /** Number of active partitions that block the link. */
-  #partitions = 0;
-  #settings: LinkSettings = {};
+  /** Only data and attempts to connect are counted. A FIN or an RST says nothing about whether a link is in use. */
+  readonly traffic: Traffic = { sent: 0, dropped: 0, delayed: 0, resets: 0 };
+  #state: LinkState = {};
   readonly #waiting = new Set<(delayMs: number) => void>();
 
-  partition(): void {
-    this.#partitions++;
-  }
-
-  heal(): void {
-    this.#partitions = Math.max(0, this.#partitions - 1);
-  }
-
-  impair(change: LinkSettings): void {
-    const isSpread = this.#settings.clogged === 'spread';
-    this.#settings = { ...this.#settings, ...change };
+  change(change: LinkChange): void {
+    const isSpread = this.#state.clogged === 'spread';
+    this.#state = afterChange(this.#state, change);
     if (this.isClogged) return;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
@@ -37,23 +31,33 @@ export class LinkCondition {
 
   /** Whether the link has no faults and no latency, so that data can pass immediately. */
   get isTransparent(): boolean {
-    const { clogged, latencyFactor = 1, loss, distanceMs } = this.#settings;
-    return this.#partitions === 0 && !clogged && latencyFactor === 1 && !loss && !distanceMs;
+    const { partitions, loss, distanceMs } = this.#state;
+    return !partitions && !loss && !distanceMs && !isSlowed(this.#state);
+  }
+
+  get isPartitioned(): boolean {
+    return Boolean(this.#state.partitions);
   }
 
   get isClogged(): boolean {
-    return Boolean(this.#settings.clogged);
+    return Boolean(this.#state.clogged);
+  }
+
+  /** Counts something that enters the link now. */
+  countSent(): void {
+    this.traffic.sent++;
+    if (isSlowed(this.#state)) this.traffic.delayed++;
   }
 
   /** Draws the delay of data that is sent now. */
   drawDelayMs(): number {
-    const { minMs, maxMs } = linkLatency(this.#settings);
+    const { minMs, maxMs } = linkLatency(this.#state);
     return minMs + Math.random() * (maxMs - minMs);
   }
 
   /** Draws whether data that is sent now is lost. */
   loses(): boolean {
-    return this.#partitions > 0 || Math.random() < (this.#settings.loss ?? 0);
+    return this.isPartitioned || Math.random() < (this.#state.loss ?? 0);
   }
 
   /** Calls `release` with a delay when the link is unclogged. Returns a function that cancels this. */
@@ -65,6 +69,8 @@ export class LinkCondition {
 
 interface TransmissionEvents {
   onArrival(): void;
+  /** Called for each link on which an attempt is lost. */
+  onLoss?(link: LinkCondition): void;
   /** Called when retries have failed for too long. They continue until `stop` is called. */
   onGiveUp(): void;
 }
@@ -104,7 +110,11 @@ export class Transmission {
         this.#cancel = undefined;
         this.send(delayMs);
       });
-    } else if (this.#links.some((link) => link.loses())) {
+      return;
+    }
+    const lossy = this.#links.filter((link) => link.loses());
+    if (lossy.length > 0) {
+      for (const link of lossy) this.#events.onLoss?.(link);
       const now = performance.now();
       this.#stalledSince ??= now;
       this.send(this.#retryMs);

@@ -9,10 +9,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS, type Link, unknownNodeError } from '../../../api/cluster.js';
+import type { LinkCounters } from '../../../api/monitor.js';
 import type { Address } from '../../../base/address.js';
-import type { LinkSettings } from '../../real/latency.js';
 import { connectionError } from '../../real/probes.js';
 import type { Addresses, LinkChange } from '../../real/runtime.js';
+import { totalOf } from '../link-state.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
 import { LinkCondition } from './link.js';
 import { Relay } from './relay.js';
@@ -98,22 +99,15 @@ export class RelayNetwork {
     for (const { relays } of this.#listenersOf(node)) for (const relay of relays) relay.close();
   }
 
-  change(links: readonly Link[], { cut, ...settings }: LinkChange): void {
-    if (cut === undefined) this.impair(links, settings);
-    else if (cut) this.partition(links);
-    else this.heal(links);
+  change(links: readonly Link[], change: LinkChange): void {
+    for (const link of links) this.#link(...link).change(change);
   }
 
-  partition(links: readonly Link[]): void {
-    for (const link of links) this.#link(...link).partition();
-  }
-
-  heal(links: readonly Link[]): void {
-    for (const link of links) this.#link(...link).heal();
-  }
-
-  impair(links: readonly Link[], change: LinkSettings): void {
-    for (const link of links) this.#link(...link).impair(change);
+  counters(links: readonly Link[]): LinkCounters {
+    return totalOf(
+      'segments',
+      links.map((link) => this.#link(...link).traffic),
+    );
   }
 
   /** Closes all connections and releases the ports. */

@@ -7,8 +7,8 @@ const send = (message: RelayGreeting | RelayResponse): void => void process.send
 
 async function handle(network: RelayNetwork, { id, method, args }: RelayRequest): Promise<RelayResponse> {
   try {
-    await (network[method] as (...args: readonly unknown[]) => unknown).apply(network, [...args]);
-    return { id };
+    const call = network[method] as (...args: readonly unknown[]) => unknown;
+    return { id, result: await call.apply(network, [...args]) };
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     return { id, error: { message, code } };

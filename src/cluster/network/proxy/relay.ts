@@ -27,6 +27,7 @@ class Pipe {
     this.#link = link;
     this.#transmission = new Transmission([link], {
       onArrival: () => this.#deliverDue(),
+      onLoss: () => void (this.#bytesInFlight > 0 && link.traffic.dropped++),
       onGiveUp: () => this.#giveUp(),
     });
     source.on('data', (chunk: Buffer) => this.#send(chunk));
@@ -46,6 +47,11 @@ class Pipe {
 
   #send(segment: Segment): void {
     if (this.#isStopped) return;
+    if (typeof segment !== 'string') {
+      this.#link.countSent();
+      // Data behind a stalled segment gets no attempt of its own.
+      if (this.#queue.length > 0 && this.#link.isPartitioned) this.#link.traffic.dropped++;
+    }
     if (this.#queue.length === 0 && this.#link.isTransparent) {
       this.#deliver(segment);
     } else {
@@ -124,6 +130,7 @@ function proxy(client: Socket, { target, forward, backward }: Route, onClose: ()
   };
   const handshake = new Transmission([forward, backward], {
     onArrival: dial,
+    onLoss: ({ traffic }) => void traffic.dropped++,
     onGiveUp: () => client.resetAndDestroy(),
   });
   client.on('error', () => {});
@@ -131,6 +138,8 @@ function proxy(client: Socket, { target, forward, backward }: Route, onClose: ()
     handshake.stop();
     if (!upstream || upstream.destroyed) onClose();
   });
+  forward.countSent();
+  backward.countSent();
   if (forward.isTransparent && backward.isTransparent) dial();
   else handshake.send(forward.drawDelayMs() + backward.drawDelayMs());
   return () => {

@@ -3,11 +3,12 @@
 
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import type { Link } from '../../../api/cluster.js';
+import type { LinkCounters } from '../../../api/monitor.js';
 import { compiledFile } from '../../../base/compiled-file.js';
 import { PendingRequests } from '../../real/pending-requests.js';
 import { describeExit } from '../../real/process-control.js';
 import type { Addresses, LinkChange, Network } from '../../real/runtime.js';
-import type { Link } from '../../../api/cluster.js';
 import { type AddressBook, lookUp, type RelayNetwork } from './relay-network.js';
 
 /** The first message to the relay process. */
@@ -23,15 +24,18 @@ export type RelayGreeting = { readonly book: AddressBook } | { readonly error: s
 /** A remote call of a `RelayNetwork` method. */
 export interface RelayRequest {
   readonly id: number;
-  readonly method: 'up' | 'down' | 'change';
+  readonly method: 'up' | 'down' | 'change' | 'counters';
   readonly args: readonly unknown[];
 }
 
 /** The result of a remote call. */
 export interface RelayResponse {
   readonly id: number;
+  readonly result?: unknown;
   readonly error?: { readonly message: string; readonly code: string | undefined };
 }
+
+type ResultOf<Method extends RelayRequest['method']> = Awaited<ReturnType<RelayNetwork[Method]>>;
 
 const module = new URL(import.meta.url.replace(/relays\.(\w+)$/, 'relay-process.$1'));
 
@@ -39,19 +43,19 @@ const module = new URL(import.meta.url.replace(/relays\.(\w+)$/, 'relay-process.
 export class Relays implements Network {
   readonly #child: ChildProcess;
   readonly #book: AddressBook;
-  readonly #pending = new PendingRequests<RelayResponse['error']>();
+  readonly #pending = new PendingRequests<Omit<RelayResponse, 'id'>>();
   #lastId = 0;
   #isStopped = false;
 
   private constructor(child: ChildProcess, book: AddressBook, onFailure: (error: Error) => void) {
     this.#child = child;
     this.#book = book;
-    child.on('message', ({ id, error }: RelayResponse) => {
-      this.#pending.settle(id, error);
+    child.on('message', ({ id, ...response }: RelayResponse) => {
+      this.#pending.settle(id, response);
       if (this.#pending.size === 0) child.channel?.unref();
     });
     child.once('exit', (code, signal) => {
-      this.#pending.settleAll(undefined);
+      this.#pending.settleAll({});
       if (this.#isStopped) return;
       this.#isStopped = true;
       onFailure(new Error(`The relay process between the nodes unexpectedly ${describeExit(code, signal)}.`));
@@ -95,6 +99,10 @@ export class Relays implements Network {
     return this.#call('change', links, change);
   }
 
+  counters(links: readonly Link[]): Promise<LinkCounters | undefined> {
+    return this.#call('counters', links);
+  }
+
   up(node: string): Promise<void> {
     return this.#call('up', node);
   }
@@ -107,12 +115,12 @@ export class Relays implements Network {
   #call<Method extends RelayRequest['method']>(
     method: Method,
     ...args: Parameters<RelayNetwork[Method]>
-  ): Promise<void> {
-    if (this.#isStopped) return Promise.resolve();
+  ): Promise<ResultOf<Method> | undefined> {
+    if (this.#isStopped) return Promise.resolve(undefined);
     return new Promise((resolve, reject) => {
       const id = ++this.#lastId;
-      this.#pending.add(id, undefined, (error) =>
-        error ? reject(Object.assign(new Error(error.message), error)) : resolve(),
+      this.#pending.add(id, undefined, ({ result, error }) =>
+        error ? reject(Object.assign(new Error(error.message), error)) : resolve(result as ResultOf<Method>),
       );
       // Keep this process alive until the response arrives.
       this.#child.channel?.ref();

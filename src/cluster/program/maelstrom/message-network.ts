@@ -1,4 +1,5 @@
 import type { Link } from '../../../api/cluster.js';
+import type { LinkCounters } from '../../../api/monitor.js';
 import type { NetworkPlan } from '../../../api/plan.js';
 import { type DrawsOf, stream } from '../../../base/random.js';
 import type { RealTime } from '../../real/real-time.js';
@@ -43,6 +44,8 @@ export class MessageNetwork implements Network {
     const link = this.#linkOf(message);
     // Clients have reliable connections, and a node's messages to itself always arrive.
     const isUnreliable = this.#nodes.has(from) && this.#nodes.has(to) && from !== to;
+    // Otherwise `loses` counts the message.
+    if (!isUnreliable) link.faults.counters.sent++;
     if (isUnreliable && link.loses()) return this.#options.onRouted({ ...inFlight, lost: 'dropped' });
     this.#transmit(inFlight);
     if (isUnreliable && link.duplicates()) this.#transmit(inFlight);
@@ -63,6 +66,10 @@ export class MessageNetwork implements Network {
     return Promise.resolve();
   }
 
+  counters(links: readonly Link[]): Promise<LinkCounters> {
+    return Promise.resolve(this.#links.counters(links));
+  }
+
   #linkOf({ from, to }: NodeMessage): NetworkLink<InFlight> {
     const isService = (name: string): boolean => !this.#nodes.has(name) && !isClient(name);
     return (isService(from) || isService(to) ? this.#serviceLinks : this.#links).link(from, to);
@@ -81,8 +88,14 @@ export class MessageNetwork implements Network {
     const { message } = inFlight;
     const { faults } = this.#linkOf(message);
     const arrived = { ...inFlight, arrivedAt: time.now() };
-    if (faults.cut && message.from !== message.to) onRouted({ ...arrived, lost: 'cut' });
-    else if (faults.clogged) faults.held.push(inFlight);
-    else onRouted(deliver(message) ? arrived : { ...arrived, lost: 'down' });
+    if (faults.cut && message.from !== message.to) {
+      faults.counters.dropped++;
+      onRouted({ ...arrived, lost: 'cut' });
+    } else if (faults.clogged) {
+      faults.counters.delayed++;
+      faults.held.push(inFlight);
+    } else {
+      onRouted(deliver(message) ? arrived : { ...arrived, lost: 'down' });
+    }
   }
 }

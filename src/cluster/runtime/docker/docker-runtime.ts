@@ -97,7 +97,7 @@ export class DockerRuntime implements Runtime {
       [...this.#containers].map(async ([id, containers]) => [id, await containers.create(signal)] as const),
     );
     const filtered = new FilteredNetwork(new Map(created));
-    await filtered.confine();
+    await filtered.install();
     return {
       nodes: new Map(created.map(([id, { node }]) => [id, node])),
       network: filtered,

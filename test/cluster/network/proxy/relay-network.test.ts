@@ -89,12 +89,12 @@ test('under any faults, every byte arrives once and in order, followed by the en
     socket.write(sent.subarray(offset, offset + size));
     offset += size;
     const links = [forward, backward].filter(() => Math.random() < 0.7);
-    if (round % 5 === 0) network.partition(links);
-    else network.impair(links, impairments[round % impairments.length] as LinkImpairment);
+    if (round % 5 === 0) network.change(links, { cut: true });
+    else network.change(links, impairments[round % impairments.length] as LinkImpairment);
     await sleep(20);
-    if (round % 5 === 0) network.heal(links);
+    if (round % 5 === 0) network.change(links, { cut: false });
   }
-  network.impair([forward, backward], { clogged: false, latencyFactor: 1, loss: 0 });
+  network.change([forward, backward], { clogged: false, latencyFactor: 1, loss: 0 });
   socket.end();
   await ended;
   const digest = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
@@ -107,28 +107,28 @@ test('a partition holds back one direction until it is healed', async () => {
   socket.write('a');
   expect(await nextData(socket)).toBe('a');
   const [serverSide] = accepted as [Socket];
-  network.partition([backward]);
+  network.change([backward], { cut: true });
   const atServer = nextData(serverSide);
   socket.write('b');
   expect(await atServer).toBe('b');
   expect(await nextData(socket, 300)).toBeUndefined();
-  network.heal([backward]);
+  network.change([backward], { cut: false });
   expect(await nextData(socket)).toBe('b');
-  network.partition([forward]);
+  network.change([forward], { cut: true });
   socket.write('c');
   expect(await nextData(serverSide, 300)).toBeUndefined();
-  network.heal([forward]);
+  network.change([forward], { cut: false });
   expect(await nextData(serverSide)).toBe('c');
 });
 
 test('a connection across a partition hangs until the link is healed', async () => {
   const { network, address, accepted } = await served(echo);
-  network.partition([backward]);
+  network.change([backward], { cut: true });
   const socket = dial(address);
   socket.write('hello');
   expect(await Promise.race([closeReason(socket), sleep(400, 'hangs')])).toBe('hangs');
   expect(accepted).toEqual([]);
-  network.heal([backward]);
+  network.change([backward], { cut: false });
   expect(await nextData(socket)).toBe('hello');
 });
 
@@ -139,12 +139,12 @@ test('a close or reset by one side reaches the other when the link is healed', a
     socket.write('x');
     await nextData(socket);
     const serverSide = accepted.at(-1) as Socket;
-    network.partition([backward]);
+    network.change([backward], { cut: true });
     if (end === 'end') serverSide.end();
     else serverSide.resetAndDestroy();
     const ended = closeReason(socket);
     expect(await Promise.race([ended, sleep(250, 'hangs')])).toBe('hangs');
-    network.heal([backward]);
+    network.change([backward], { cut: false });
     expect(await ended).toBe(end);
   }
 });
@@ -183,12 +183,12 @@ test("a long partition resets the sender's connection, and the receiver's once t
   const socket = dial(address);
   socket.write('x');
   await nextData(socket);
-  network.partition([forward, backward]);
+  network.change([forward, backward], { cut: true });
   socket.write('lost');
   const serverSide = closeReason(accepted[0] as Socket);
   expect(await closeReason(socket)).toBe('ECONNRESET');
   expect(await Promise.race([serverSide, sleep(100, 'hangs')])).toBe('hangs');
-  network.heal([forward, backward]);
+  network.change([forward, backward], { cut: false });
   expect(await serverSide).toBe('ECONNRESET');
 });
 
@@ -200,4 +200,35 @@ test('a receiver that does not read exerts backpressure on its sender', async ()
   await sleep(500);
   // The rest is in the buffers of two connections and of the relay.
   expect(socket.writableLength).toBeGreaterThan(32 * 1024 * 1024);
+});
+
+test('the counters of a link show the data that it carried, held back and delayed', async () => {
+  const { network, address } = await served(echo);
+  const socket = dial(address);
+  socket.write('a');
+  await nextData(socket);
+  // The handshake and one segment.
+  const healthy = { unit: 'segments', sent: 2, dropped: 0, delayed: 0, corrupted: 0, resets: 0 };
+  expect(network.counters([forward])).toEqual(healthy);
+  network.change([backward], { latencyFactor: 2 });
+  network.change([forward], { cut: true });
+  socket.write('b');
+  await expect.poll(() => network.counters([forward]).dropped).toBeGreaterThan(0);
+  network.change([forward], { cut: false });
+  expect(await nextData(socket)).toBe('b');
+  expect(network.counters([backward])).toEqual({ ...healthy, sent: 3, delayed: 1 });
+});
+
+test('closing an idle connection during a partition does not count as traffic', async () => {
+  const { network, address, accepted } = await served(echo);
+  const socket = dial(address);
+  socket.write('a');
+  await nextData(socket);
+  const before = network.counters([forward]);
+  network.change([forward], { cut: true });
+  socket.end();
+  await sleep(100);
+  network.change([forward], { cut: false });
+  expect(await closeReason(accepted[0] as Socket)).toBe('end');
+  expect(network.counters([forward])).toEqual(before);
 });

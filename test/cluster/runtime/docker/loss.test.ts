@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import type { LinkCounters } from '../../../../src/api/monitor.js';
 import { loss } from '../../../../src/nemesis/links.js';
 import { clusterForTests, nodes } from './cluster-for-tests.js';
 import { bodyOf, send, untilReachable } from './requests.js';
@@ -90,6 +91,32 @@ describeWithDocker('lossy and slow links in containers', () => {
     await faults.impair([['n2', 'n1']], { clogged: false });
     expect(await held).toBeGreaterThanOrEqual(400);
     expect(Math.min(await tripMs(), await tripMs(), await tripMs())).toBeLessThan(50);
+  });
+
+  test.each([
+    ['n1', 'n2'],
+    ['clients', 'n1'],
+    ['n1', 'clients'],
+  ] as const)('the counters of the link from %s to %s show what each fault did', async (...link) => {
+    const { faults, monitor } = cluster;
+    const read = async (): Promise<LinkCounters> => (await monitor?.links([link])) as LinkCounters;
+    await untilReachable(cluster, 'n1', 'n2');
+    const before = await read();
+    await faults.impair([link], { latencyFactor: 100 });
+    const startedAt = performance.now();
+    await bodyOf(cluster, 'n1', { type: 'ask', node: 'n2' });
+    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(50);
+    await faults.impair([link], { latencyFactor: 1 });
+    const slowed = await read();
+    expect(slowed.sent).toBeGreaterThan(before.sent);
+    expect(slowed.delayed).toBeGreaterThan(before.delayed);
+    expect(slowed.dropped).toBe(before.dropped);
+    await faults.partition([link]);
+    await send(cluster, 'n1', { type: 'ask', node: 'n2' }, 200);
+    await faults.heal([link]);
+    const healed = await read();
+    expect(healed.dropped).toBeGreaterThan(slowed.dropped);
+    expect(healed.delayed).toBe(slowed.delayed);
   });
 
   test('impair rejects a fault that containers do not support', async () => {

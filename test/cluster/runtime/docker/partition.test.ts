@@ -36,9 +36,8 @@ describeWithDocker('partitions in containers', () => {
     await cluster.faults.partition(second);
     expect(await reachability(runId)).toEqual(expected([...first, ...second]));
     await cluster.faults.heal(first);
-    const left = second.filter(([a, b]) => !first.some(([from, to]) => from === a && to === b));
-    expect(left).not.toEqual([]);
-    expect(await reachability(runId)).toEqual(expected(left));
+    // A link that both partitions block stays blocked.
+    expect(await reachability(runId)).toEqual(expected(second));
     await cluster.faults.heal(second);
     expect(await reachability(runId)).toEqual(expected([]));
   });

@@ -1,7 +1,13 @@
-// Network faults inside a container: nftables drops packets, and NFQUEUE hands them to `late-packets.c` to be delayed.
+// Network faults inside a container: nftables counts and drops packets, and marks those that `late-packets.c` delays.
+//
+// Each lane (see ../../../network/packet-filter.ts) has a chain, whose rules change with its faults, and named counters,
+// which outlive the rules. There is no connection tracking, so faults also affect established connections.
 
-import { spawnSync } from 'node:child_process';
-import type { Delays, Drops, PacketFilter } from '../../../network/packet-filter.js';
+import { execFile } from 'node:child_process';
+import { isDeepStrictEqual } from 'node:util';
+import { isSlowed, type LinkState, type Traffic } from '../../../network/link-state.js';
+import type { PacketFilter } from '../../../network/packet-filter.js';
+import { type LinkLatency, linkLatency } from '../../../real/latency.js';
 import { connectionError } from '../../../real/probes.js';
 import { type ImageTool, startImageTool } from './image-tool.js';
 
@@ -9,78 +15,116 @@ const CONNECT_TIMEOUT_MS = 1_000;
 const TABLE = 'inet splitbrain';
 /** Each packet on a lossy link draws a number below this. */
 const RESOLUTION = 1_000;
+/** The latency of a clogged link, which is longer than any run. */
+const CLOGGED: LinkLatency = { minMs: 1e9, maxMs: 1e9 };
 
-/** Returns the highest number with which a packet is dropped. Even the smallest fraction drops some. */
-const lossThreshold = (fraction: number): number => Math.max(1, Math.round(fraction * RESOLUTION)) - 1;
+/** The iptables-restore script that hands marked packets to `late-packets`. */
+const QUEUE_RULES = [
+  '*filter',
+  ...['INPUT', 'OUTPUT'].map((chain) => `-A ${chain} -m mark ! --mark 0 -j NFQUEUE --queue-num 0`),
+  'COMMIT',
+];
 
-/**
- * Returns the nft script that replaces the drop rules in one transaction. A node filters its incoming packets, so each
- * direction of a link can be blocked separately. There is no connection tracking, so established connections are affected.
- */
-export function dropRules({ sources, lossy, clients }: Drops): string {
-  const notPeers = clients && `!= { ${clients.peers.join(', ')} }`;
-  const ports = clients && `{ ${clients.ports.join(', ')} }`;
+const latencyOf = (state: LinkState): LinkLatency => (state.clogged ? CLOGGED : linkLatency(state));
+
+/** Returns the nft statements that give a lane these faults. */
+export function laneRules(lane: number, state: LinkState): string[] {
+  const { partitions, loss } = state;
+  // Even the smallest fraction drops some packets.
+  const isLost =
+    loss && `numgen random mod ${RESOLUTION} <= ${Math.max(1, Math.round(loss * RESOLUTION)) - 1}`;
+  const rules = [
+    `counter name sent${lane}`,
+    partitions && `counter name dropped${lane} drop`,
+    isLost && `${isLost} counter name dropped${lane} drop`,
+    isSlowed(state) && `counter name delayed${lane}`,
+    latencyOf(state).maxMs > 0 && `meta mark set ${lane + 1}`,
+  ];
+  return [
+    `flush chain ${TABLE} lane${lane}`,
+    ...rules.flatMap((rule) => (rule ? [`add rule ${TABLE} lane${lane} ${rule}`] : [])),
+  ];
+}
+
+/** Returns the nft statements that create healthy lanes and block traffic to the outside, except responses to clients. */
+function initialRules(peers: readonly string[], ports: readonly number[]): string[] {
+  const [requests, responses] = [peers.length, peers.length + 1];
+  const notPeers = `!= { ${peers.join(', ')} }`;
+  const served = `{ ${ports.join(', ')} }`;
+  const inbound = `add rule ${TABLE} input iif != lo ip saddr ${notPeers}`;
+  const outbound = `add rule ${TABLE} output oif != lo ip daddr ${notPeers}`;
   return [
     `add table ${TABLE}`,
-    `add set ${TABLE} cut { type ipv4_addr; }`,
+    ...Array.from({ length: responses + 1 }, (_, lane) => [
+      ...['sent', 'dropped', 'delayed'].map((counter) => `add counter ${TABLE} ${counter}${lane}`),
+      `add chain ${TABLE} lane${lane}`,
+      ...laneRules(lane, {}),
+    ]).flat(),
     `add chain ${TABLE} input { type filter hook input priority -300; policy accept; }`,
+    ...peers.map((peer, lane) => `add rule ${TABLE} input ip saddr ${peer} goto lane${lane}`),
+    `${inbound} meta l4proto { tcp, udp } th dport ${served} goto lane${requests}`,
     `add chain ${TABLE} output { type filter hook output priority -300; policy accept; }`,
-    `flush chain ${TABLE} input`,
-    `flush chain ${TABLE} output`,
-    `add rule ${TABLE} input ip saddr @cut drop`,
-    ...lossy.map(
-      ([source, fraction]) =>
-        `add rule ${TABLE} input ip saddr ${source} numgen random mod ${RESOLUTION} <= ${lossThreshold(fraction)} drop`,
-    ),
-    ...(clients?.requests ? [`add rule ${TABLE} input tcp dport ${ports} ip saddr ${notPeers} drop`] : []),
-    ...(clients?.responses ? [`add rule ${TABLE} output tcp sport ${ports} ip daddr ${notPeers} drop`] : []),
-    `flush set ${TABLE} cut`,
-    ...(sources.length > 0 ? [`add element ${TABLE} cut { ${sources.join(', ')} }`] : []),
-    '',
-  ].join('\n');
-}
-
-/** Returns the iptables-restore script that queues the packets from these sources, if anything reads the queue. */
-export function queueRules(sources: readonly string[]): string {
-  const rules = sources.map((source) => `-A INPUT -s ${source} -j NFQUEUE --queue-num 0 --queue-bypass`);
-  return ['*filter', '-F INPUT', ...rules, 'COMMIT', ''].join('\n');
-}
-
-function loadRules(program: string, args: readonly string[], input: string): void {
-  const { status, stderr, error } = spawnSync(program, args, { input, encoding: 'utf8' });
-  if (error) throw new Error(`${program} cannot be run: ${error.message}`);
-  if (status !== 0) throw new Error(`${program} rejected the rules: ${stderr.trim()}`);
-}
-
-/** Returns the nft script that blocks connections and datagrams to the outside. Responses to clients still pass. */
-export function confinementRules(peers: readonly string[], ports: readonly number[]): string {
-  const outbound = `add rule ${TABLE} egress oif != lo ip daddr != { ${peers.join(', ')} }`;
-  return [
-    `add table ${TABLE}`,
-    `add chain ${TABLE} egress { type filter hook output priority 0; policy accept; }`,
     `${outbound} tcp flags & (syn | ack) == syn drop`,
-    `${outbound} udp sport != { ${ports.join(', ')} } drop`,
-    '',
-  ].join('\n');
+    `${outbound} udp sport != ${served} drop`,
+    `${outbound} meta l4proto { tcp, udp } th sport ${served} goto lane${responses}`,
+  ];
+}
+
+/** Runs a program with these lines as its input, and returns its output. */
+function run(program: string, args: readonly string[], lines: readonly string[] = []): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const { stdin } = execFile(program, args, (error, stdout, stderr) =>
+      error ? reject(new Error(`${program} failed: ${stderr.trim() || error.message}`)) : resolve(stdout),
+    );
+    stdin?.on('error', () => {}).end(lines.map((line) => `${line}\n`).join(''));
+  });
+}
+
+/** The output of `nft -j list counters`. */
+interface CounterList {
+  readonly nftables: readonly { readonly counter?: { readonly name: string; readonly packets: number } }[];
 }
 
 /** The packet filter of this network namespace. */
 export class ContainerFilter implements PacketFilter {
+  #lanes: readonly LinkState[] = [];
   #delayer: ImageTool | undefined;
 
-  confine(peers: readonly string[], ports: readonly number[]): Promise<void> {
-    return Promise.resolve(loadRules('nft', ['-f', '-'], confinementRules(peers, ports)));
+  async install(peers: readonly string[], ports: readonly number[]): Promise<void> {
+    await run('nft', ['-f', '-'], initialRules(peers, ports));
+    this.#lanes = Array.from({ length: peers.length + 2 }, () => ({}));
   }
 
-  setDrops(drops: Drops): Promise<void> {
-    return Promise.resolve(loadRules('nft', ['-f', '-'], dropRules(drops)));
+  async setFaults(lanes: readonly LinkState[]): Promise<void> {
+    const latencies = lanes.map(latencyOf);
+    if (!isDeepStrictEqual(latencies, this.#lanes.map(latencyOf))) await this.#delay(latencies);
+    const statements = lanes.flatMap((state, lane) => {
+      const rules = laneRules(lane, state);
+      return isDeepStrictEqual(rules, laneRules(lane, this.#lanes[lane] ?? {})) ? [] : rules;
+    });
+    // One script is one transaction, so no packet sees an empty chain.
+    if (statements.length > 0) await run('nft', ['-f', '-'], statements);
+    this.#lanes = lanes;
   }
 
-  async setDelays(delays: Delays): Promise<void> {
-    const failure = 'Cannot delay packets: the kernel lacks nfnetlink_queue (modprobe nfnetlink_queue).';
-    this.#delayer ??= await startImageTool('late-packets', [], failure);
-    await this.#delayer(delays.map(([source, { minMs, maxMs }]) => `${source} ${minMs} ${maxMs}`).join(' '));
-    loadRules('iptables-restore', ['--noflush'], queueRules(delays.map(([source]) => source)));
+  async #delay(latencies: readonly LinkLatency[]): Promise<void> {
+    if (!this.#delayer) {
+      const failure = 'Cannot delay packets: the kernel lacks nfnetlink_queue (modprobe nfnetlink_queue).';
+      [this.#delayer] = await Promise.all([
+        startImageTool('late-packets', [String(latencies.length)], failure),
+        run('iptables-restore', ['--noflush'], QUEUE_RULES),
+      ]);
+    }
+    await this.#delayer(latencies.map(({ minMs, maxMs }) => `${minMs} ${maxMs}`).join(' '));
+  }
+
+  async counters(): Promise<readonly Traffic[]> {
+    const { nftables } = JSON.parse(await run('nft', ['-j', `list counters table ${TABLE}`])) as CounterList;
+    const packets = new Map(nftables.map(({ counter }) => [counter?.name, counter?.packets]));
+    return this.#lanes.map((_, lane) => {
+      const read = (counter: string): number => packets.get(`${counter}${lane}`) as number;
+      return { sent: read('sent'), dropped: read('dropped'), delayed: read('delayed'), resets: 0 };
+    });
   }
 
   async isListening(host: string, ports: readonly number[]): Promise<boolean> {

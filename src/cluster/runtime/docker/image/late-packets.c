@@ -1,11 +1,11 @@
-// Delays incoming packets to emulate slow links.
+// Delays packets to emulate slow links.
 //
-//     late-packets
+//     late-packets LANES
 //
-// It accepts each packet in NFQUEUE 0 after a random delay. A line on standard input lists all delayed senders, each with
-// its minimum and maximum delay in milliseconds: `172.18.0.2 50 150 172.18.0.3 7 7`. The line replaces the previous one
-// and is acknowledged with an empty line. Packets from one sender stay in order, and are released immediately when that
-// sender's delay changes.
+// It accepts each packet in NFQUEUE 0 after a random delay. A packet's mark is the number of its lane, counted from 1. A
+// line on standard input has the minimum and maximum delay of each lane in milliseconds: `50 150 0 0 7 7`. It is
+// acknowledged with an empty line. The packets of a lane stay in order, and are released immediately when its delay
+// changes.
 
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -21,24 +21,19 @@
 #include <time.h>
 #include <unistd.h>
 
-#define SOURCE_OFFSET 12
-#define HEADER_SIZE 20
-
 struct packet {
   struct packet *next;
   unsigned id; // in network byte order
   double due_ms;
 };
 
-struct sender {
-  struct sender *next;
-  in_addr_t address;
+struct lane {
   double min_ms, max_ms;
-  int is_listed;
   struct packet *first, *last;
 };
 
-static struct sender *senders;
+static struct lane *lanes;
+static unsigned lane_count;
 static int kernel;
 
 static double now_ms(void) {
@@ -86,7 +81,7 @@ static int open_queue(void) {
   setsockopt(kernel, SOL_SOCKET, SO_RCVBUFFORCE, &(int){8 << 20}, sizeof(int));
   struct message message = message_of(NFQNL_MSG_CONFIG, NLM_F_ACK);
   struct nfqnl_msg_config_cmd command = {.command = NFQNL_CFG_CMD_BIND, .pf = htons(AF_INET)};
-  struct nfqnl_msg_config_params parameters = {.copy_range = htonl(HEADER_SIZE), .copy_mode = NFQNL_COPY_PACKET};
+  struct nfqnl_msg_config_params parameters = {.copy_mode = NFQNL_COPY_META};
   // Do not segment large packets, and accept packets immediately if the queue is full.
   unsigned flags = htonl(NFQA_CFG_F_GSO | NFQA_CFG_F_FAIL_OPEN);
   add(&message, NFQA_CFG_CMD, &command, sizeof command);
@@ -99,26 +94,20 @@ static int open_queue(void) {
          response.header.nlmsg_type == NLMSG_ERROR && response.error.error == 0;
 }
 
-static struct sender *sender_of(in_addr_t address) {
-  struct sender *sender = senders;
-  while (sender != NULL && sender->address != address) sender = sender->next;
-  return sender;
-}
-
-// Delivers a sender's packets that are due by this time.
-static void deliver_until(struct sender *from, double time_ms) {
+// Delivers a lane's packets that are due by this time.
+static void deliver_until(struct lane *from, double time_ms) {
   for (struct packet *packet; (packet = from->first) != NULL && packet->due_ms <= time_ms; free(packet)) {
     deliver(packet->id);
     from->first = packet->next;
   }
 }
 
-static void take(unsigned id, in_addr_t address) {
-  struct sender *from = sender_of(address);
-  if (from == NULL || from->max_ms == 0) {
+static void take(unsigned id, unsigned mark) {
+  if (mark == 0 || mark > lane_count) {
     deliver(id);
     return;
   }
+  struct lane *from = &lanes[mark - 1];
   struct packet *packet = malloc(sizeof *packet);
   double due_ms = now_ms() + from->min_ms + drand48() * (from->max_ms - from->min_ms);
   if (from->first != NULL && due_ms < from->last->due_ms) due_ms = from->last->due_ms;
@@ -134,8 +123,7 @@ static void take_packets(void) {
   struct nlmsghdr *header = (struct nlmsghdr *)buffer;
   for (; size > 0 && NLMSG_OK(header, (size_t)size); header = NLMSG_NEXT(header, size)) {
     if (header->nlmsg_type != (NFNL_SUBSYS_QUEUE << 8 | NFQNL_MSG_PACKET)) continue;
-    unsigned id = 0;
-    in_addr_t source = 0;
+    unsigned id = 0, mark = 0;
     char *end = (char *)header + header->nlmsg_len;
     char *cursor = (char *)NLMSG_DATA(header) + NLMSG_ALIGN(sizeof(struct nfgenmsg));
     while (cursor + NLA_HDRLEN <= end) {
@@ -143,45 +131,33 @@ static void take_packets(void) {
       char *value = cursor + NLA_HDRLEN;
       int type = attribute->nla_type & NLA_TYPE_MASK;
       if (type == NFQA_PACKET_HDR) id = ((struct nfqnl_msg_packet_hdr *)value)->packet_id;
-      if (type == NFQA_PAYLOAD && attribute->nla_len >= NLA_HDRLEN + HEADER_SIZE) memcpy(&source, value + SOURCE_OFFSET, sizeof source);
+      if (type == NFQA_MARK) memcpy(&mark, value, sizeof mark);
       cursor += NLA_ALIGN(attribute->nla_len);
     }
-    take(id, source);
+    take(id, ntohl(mark));
   }
 }
 
-static void set_times(struct sender *sender, double min_ms, double max_ms) {
-  if (sender->min_ms != min_ms || sender->max_ms != max_ms) deliver_until(sender, 1e300);
-  sender->min_ms = min_ms;
-  sender->max_ms = max_ms;
-}
-
-// Reads a new list of delayed senders. Returns false at end of input.
+// Reads the new delays of all lanes. Returns false at end of input.
 static int obey(void) {
   static char *line;
   static size_t room;
   if (getline(&line, &room, stdin) < 0) return 0;
-  for (struct sender *sender = senders; sender != NULL; sender = sender->next) sender->is_listed = 0;
   char *rest = line;
-  for (char *word; (word = strtok_r(NULL, " \n", &rest)) != NULL;) {
-    in_addr_t address = inet_addr(word);
-    struct sender *sender = sender_of(address);
-    if (sender == NULL) {
-      sender = calloc(1, sizeof *sender);
-      sender->next = senders;
-      sender->address = address;
-      senders = sender;
-    }
+  for (struct lane *lane = lanes; lane < lanes + lane_count; lane++) {
     double min_ms = strtod(rest, &rest);
-    set_times(sender, min_ms, strtod(rest, &rest));
-    sender->is_listed = 1;
+    double max_ms = strtod(rest, &rest);
+    if (lane->min_ms != min_ms || lane->max_ms != max_ms) deliver_until(lane, 1e300);
+    lane->min_ms = min_ms;
+    lane->max_ms = max_ms;
   }
-  for (struct sender *sender = senders; sender != NULL; sender = sender->next)
-    if (!sender->is_listed) set_times(sender, 0, 0);
   return puts("") >= 0 && fflush(stdout) == 0;
 }
 
-int main(void) {
+int main(int argc, char **argv) {
+  if (argc != 2) return 2;
+  lane_count = atoi(argv[1]);
+  lanes = calloc(lane_count, sizeof *lanes);
   if (!open_queue()) {
     fprintf(stderr, "late-packets: the kernel has no queue for packets\n");
     return 1;
@@ -193,9 +169,9 @@ int main(void) {
   struct pollfd inputs[] = {{.fd = kernel, .events = POLLIN}, {.fd = STDIN_FILENO, .events = POLLIN}};
   for (;;) {
     double time_ms = now_ms(), next_ms = time_ms + 1e3;
-    for (struct sender *sender = senders; sender != NULL; sender = sender->next) {
-      deliver_until(sender, time_ms);
-      if (sender->first != NULL && sender->first->due_ms < next_ms) next_ms = sender->first->due_ms;
+    for (struct lane *lane = lanes; lane < lanes + lane_count; lane++) {
+      deliver_until(lane, time_ms);
+      if (lane->first != NULL && lane->first->due_ms < next_ms) next_ms = lane->first->due_ms;
     }
     long wait_ns = (next_ms - time_ms) * 1e6;
     struct timespec wait = {.tv_sec = wait_ns / 1000000000, .tv_nsec = wait_ns % 1000000000};
