@@ -3,6 +3,7 @@
 import { parseAddress } from '../base/address.js';
 import type { Capability, ClockSetting, ForeignNodes } from './cluster.js';
 import type { FindLeader } from './leader.js';
+import type { VerifiableFault } from './monitor.js';
 
 /** A node, as passed to a fault command. */
 export interface ExistingNode {
@@ -42,12 +43,20 @@ export interface FaultCommands {
   readonly freeDisk?: (node: ExistingNode) => Command;
 }
 
+/**
+ * Commands that exit with 0 if the fault command of the same name is in effect. They run just before it is undone. Without
+ * one, a fault counts only if its node refuses connections or clients notice it.
+ */
+export type VerifyCommands = Pick<FaultCommands, VerifiableFault>;
+
 /** The argument of `existing`. */
 export interface ExistingDefinition {
   /** The client address of each node, by name: `{ n1: 'db1.example:8080' }`. */
   readonly addresses: Readonly<Record<string, string>>;
   /** The commands that inject faults. Without them, runs have no faults. */
   readonly commands?: FaultCommands;
+  /** The commands that check whether a fault is in effect. */
+  readonly verify?: VerifyCommands;
   /** Asks a node for the leader, so that the report can count leader changes and a `Redirect` needs no destination. */
   readonly leader?: FindLeader<ExistingNode>;
   /** The working directory of the commands. Default: the directory of the target's module. */
@@ -83,7 +92,7 @@ const unavailable = ['clog', 'delay', 'loss', 'corrupt', 'diskImage', 'power', '
  * @throws TypeError if an address is invalid or a command lacks its inverse
  */
 export function existing(definition: ExistingDefinition): ExistingNodes {
-  const { addresses, commands = {} } = definition;
+  const { addresses, commands = {}, verify = {} } = definition;
   const nodes = Object.keys(addresses ?? {});
   if (nodes.length === 0) {
     throw new TypeError(
@@ -97,18 +106,12 @@ export function existing(definition: ExistingDefinition): ExistingNodes {
       throw new TypeError(`Invalid address of ${node}: ${(error as Error).message}`, { cause: error });
     }
   }
-  for (const [name, command] of Object.entries(commands)) {
-    if (!names.includes(name)) {
-      throw new TypeError(
-        `existing({ commands }) has an unknown command "${name}". Available: ${names.join(', ')}.`,
-      );
-    }
-    if (command !== undefined && typeof command !== 'function') {
-      throw new TypeError(
-        `The command ${name} must be a function that returns a command: ${name}: ({ host }) => ['ssh', host, '…'].`,
-      );
-    }
-  }
+  validateCommands('commands', commands, names);
+  validateCommands(
+    'verify',
+    verify,
+    pairs.map(([inject]) => inject),
+  );
   const unsupported: Partial<Record<Capability, string>> = {};
   for (const capability of unavailable)
     unsupported[capability] = 'existing({ commands }) has no command for it';
@@ -130,6 +133,21 @@ export function existing(definition: ExistingDefinition): ExistingNodes {
     unsupported: () => unsupported,
     definition,
   };
+}
+
+function validateCommands(field: string, commands: FaultCommands, available: readonly string[]): void {
+  for (const [name, command] of Object.entries(commands)) {
+    if (!available.includes(name)) {
+      throw new TypeError(
+        `existing({ ${field} }) has an unknown command "${name}". Available: ${available.join(', ')}.`,
+      );
+    }
+    if (command !== undefined && typeof command !== 'function') {
+      throw new TypeError(
+        `The command ${name} must be a function that returns a command: ${name}: ({ host }) => ['ssh', host, '…'].`,
+      );
+    }
+  }
 }
 
 /** Returns whether nodes were defined with `existing`. */

@@ -37,7 +37,7 @@ export interface DiskCounters {
 }
 
 /** The commands of an existing cluster whose effect another command can verify. */
-export type VerifiableFault = 'pause' | 'partition' | 'setClock' | 'fillDisk';
+export type VerifiableFault = 'kill' | 'pause' | 'partition' | 'setClock' | 'fillDisk';
 
 /**
  * Observes a cluster independently of the commands that inject its faults. Each method returns undefined if the cluster

@@ -44,7 +44,7 @@ export interface Spawned {
 }
 
 /** The public methods of `ProcessControl`, which a container provides remotely. */
-export type Processes = Pick<ProcessControl, keyof ProcessControl>;
+export type Processes = Omit<ProcessControl, 'pids'>;
 
 interface Running {
   readonly pid: number | undefined;
@@ -104,6 +104,11 @@ export class ProcessControl {
   /** Continues all processes, and returns whether there were any. */
   async resume(): Promise<boolean> {
     return (await this.#running)?.tree.resume() ?? false;
+  }
+
+  /** Returns the IDs of the live processes. */
+  async pids(): Promise<number[]> {
+    return (await this.#running)?.tree.members().map(({ pid }) => pid) ?? [];
   }
 
   /** Returns the state of the processes. If they have exited, waits until that has been reported. */

@@ -247,6 +247,8 @@ class RealCluster implements ClusterContext {
       clock: (id) => this.#whileRunning(() => this.node(id).clock.read()),
       disk: (id) => this.#whileRunning(() => this.node(id).disk.counters()),
       links: (links) => this.#onLinks(links, (network) => network.counters?.(links)),
+      bypasses: () => this.#whileRunning(async () => this.#deployed.monitor?.bypasses?.()),
+      confirm: (...subject) => this.#whileRunning(async () => this.#deployed.monitor?.confirm?.(...subject)),
     };
   }
 }

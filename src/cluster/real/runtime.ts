@@ -13,7 +13,7 @@ import type {
   Link,
   PowerFailure,
 } from '../../api/cluster.js';
-import type { DiskCounters, LinkCounters, ProcessState } from '../../api/monitor.js';
+import type { DiskCounters, FaultMonitor, LinkCounters, ProcessState } from '../../api/monitor.js';
 import type { Address } from '../../base/address.js';
 import type { LinkSettings } from './latency.js';
 import type { NodeLog } from './node-log.js';
@@ -56,6 +56,8 @@ export interface Runtime {
 export interface Deployment {
   readonly nodes: ReadonlyMap<string, NodeControl>;
   readonly network: Network;
+  /** The measurements that only this runtime offers. */
+  readonly monitor?: Pick<FaultMonitor, 'bypasses' | 'confirm'>;
   /** Implements `ClusterContext.pathOf`. Default: the module's path on this machine. */
   readonly pathOf?: (module: string) => string;
 }

@@ -17,6 +17,8 @@ interface Stop {
   readonly isRedundant: boolean;
   /** The node's state as last measured. */
   state?: ProcessState | undefined;
+  /** What the user's own check found, if the state could not be measured. */
+  isVerified?: boolean | undefined;
   /** Whether a primitive, perhaps of another fault, has changed the node's processes since. */
   isOver: boolean;
   /** Whether it was over before its state could be measured. */
@@ -100,14 +102,23 @@ export class ProcessObserver implements Observer {
   }
 
   beforeHealing(): Measured<unknown> {
+    const { monitor } = this.#context;
     // A process may take a moment to exit, and a supervisor may have restarted one that had.
     const doubtful = this.#stops.filter(
       ({ node, intended, state, isOver, sample }) =>
         !isOver && ((sample?.().answeredBy(node) ?? 0) > 0 || state !== intended),
     );
     return forEach(doubtful, (stop) =>
-      withValue(this.#context.monitor.process(stop.node), (state) => {
-        if (!stop.isOver) stop.state = state;
+      withValue(monitor.process(stop.node), (state) => {
+        if (stop.isOver) return undefined;
+        stop.state = state;
+        if (state !== undefined) return undefined;
+        return withValue(
+          monitor.confirm(stop.intended === 'down' ? 'kill' : 'pause', stop.node),
+          (isVerified) => {
+            if (!stop.isOver) stop.isVerified = isVerified;
+          },
+        );
       }),
     );
   }
@@ -126,18 +137,20 @@ export class ProcessObserver implements Observer {
   }
 
   #findingOf(stop: Stop): Finding {
-    const { node, intended, state, isRedundant, isSuperseded, isUnreachable } = stop;
+    const { node, intended, state, isRedundant, isSuperseded, isUnreachable, isVerified } = stop;
     const sample = stop.sample?.();
     const answers = sample?.answeredBy(node) ?? 0;
     // Some drivers find other nodes by themselves, so a measurement normally outweighs a response. But a local process
     // may be only a launcher, such as `docker run`, whose server carries on without it.
-    const isConfirmed = state === intended && (answers === 0 || this.#context.cluster !== 'processes');
+    const isConfirmed =
+      (state === intended || isVerified === true) && (answers === 0 || this.#context.cluster !== 'processes');
     if (answers > 0 && !isConfirmed) return noEffect('answered', [node], answers);
     if (isRedundant || (state === 'down' && intended === 'paused'))
       return noEffect('already-stopped', [node]);
     if (isConfirmed) return { measured: { [intended === 'down' ? 'killed' : 'paused']: 1 } };
     if (isSuperseded) return noEffect('superseded', [node]);
     if (state !== undefined) return noEffect('still-running', [node]);
+    if (isVerified === false) return noEffect('not-confirmed', [node]);
     const silence = isUnreachable ? 0 : sample?.silenceOf(node, SILENCE_MS);
     const unserved = silence || sample?.outageOf(node, SILENCE_MS);
     return unserved ? { measured: { unserved } } : noEffect('not-observed', [node]);

@@ -30,7 +30,7 @@ interface Counts {
   unserved: number;
 }
 
-/** The requests that were sent during some interval, as they stood at its end. */
+/** The requests that were in progress during some interval, as they stood at its end. */
 export class Sample {
   readonly #exchanges: readonly Readonly<Exchange>[];
   readonly #fromMs: number;
@@ -38,7 +38,10 @@ export class Sample {
   readonly #baselines: ReadonlyMap<string, Counts>;
 
   constructor(exchanges: readonly Exchange[], fromMs: number, toMs: number, baselines: Map<string, Counts>) {
-    this.#exchanges = exchanges.map((exchange) => ({ ...exchange }));
+    // An earlier request may have been served before the fault took effect.
+    this.#exchanges = exchanges
+      .filter(({ sentAtMs, isServed }) => sentAtMs >= fromMs || !isServed)
+      .map((exchange) => ({ ...exchange }));
     this.#fromMs = fromMs;
     this.#toMs = toMs;
     this.#baselines = baselines;
@@ -71,7 +74,8 @@ export class Sample {
   #count(exchanges: readonly Readonly<Exchange>[], node: string, timeoutMs: number): Counts {
     const decided = exchanges.filter(
       (sent) =>
-        sent.node === node && (sent.isServed !== undefined || this.#toMs - sent.sentAtMs >= timeoutMs),
+        sent.node === node &&
+        (sent.isServed !== undefined || this.#toMs - Math.max(this.#fromMs, sent.sentAtMs) >= timeoutMs),
     );
     return { sent: decided.length, unserved: decided.filter(({ isServed }) => !isServed).length };
   }
@@ -89,6 +93,7 @@ function isSignificant({ sent, unserved }: Counts, baseline: Counts = { sent: 0,
 export class Responses {
   readonly #nowMs: () => number;
   readonly #active: ActiveFaults;
+  readonly #pending = new Set<Exchange>();
   readonly #open = new Set<Exchange[]>();
   /** For each node, the requests that overlapped no fault. */
   readonly #baselines = new Map<string, Counts>();
@@ -105,8 +110,10 @@ export class Responses {
     const { epoch, size: faults } = this.#active;
     const isUndisturbed = faults === 1 && this.#hasRecovered;
     const exchange: Exchange = { node, sentAtMs: this.#nowMs(), isUndisturbed };
+    this.#pending.add(exchange);
     for (const exchanges of this.#open) exchanges.push(exchange);
     return (result) => {
+      this.#pending.delete(exchange);
       Object.assign(exchange, interpret(node, result));
       if (epoch !== this.#active.epoch) return;
       this.#hasRecovered ||= exchange.isServed === true;
@@ -118,9 +125,7 @@ export class Responses {
 
   /** Notes that a fault has started, which may be why the pending requests will fail. */
   faultStarted(): void {
-    for (const exchanges of this.#open) {
-      for (const exchange of exchanges) exchange.isUndisturbed &&= exchange.isServed !== undefined;
-    }
+    for (const exchange of this.#pending) exchange.isUndisturbed = false;
   }
 
   /** Notes that a fault has healed, from which the system has yet to recover. */
@@ -130,7 +135,8 @@ export class Responses {
 
   /** Starts collecting requests. The first call of the returned function stops that; all calls return the same sample. */
   collect(): () => Sample {
-    const exchanges: Exchange[] = [];
+    // By the time that a slow command returns, every client may be waiting already.
+    const exchanges = [...this.#pending];
     const fromMs = this.#nowMs();
     let sample: Sample | undefined;
     this.#open.add(exchanges);

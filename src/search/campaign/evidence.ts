@@ -101,7 +101,8 @@ function evidenceOfFaults(faults: Verdict['faults'], { requireEffect }: Requirem
     const details = definedFields({ measured, noEffect });
     evidence[faultEvidenceName(kind)] = { observed: operations, required, kind: 'fault', ...details };
   }
-  if (faults.length === 0 || requireEffect?.length === 0) return evidence;
+  if (faults.every(({ effective }) => effective === undefined) || requireEffect?.length === 0)
+    return evidence;
   const observed = faults.reduce((sum, { operations }) => sum + operations, 0);
   return { ...evidence, [ANY_FAULT]: { observed, required: 1, kind: 'fault' } };
 }

@@ -160,7 +160,12 @@ test('a partition of a link that carries nothing has no effect', async () => {
 });
 
 test('a power loss with nothing to discard is still a kill, but a wipe of nothing is not a wipe', async () => {
-  expect(await effectOf({ kind: 'power-loss', nodes, atMs: 0 })).toEqual({ measured: { killed: 3 } });
+  // The kill before it leaves nothing unsynced.
+  const { effects } = await run([
+    { ...kill, durationMs: 1 },
+    { kind: 'power-loss', nodes: ['n2'], atMs: 601.001 },
+  ]);
+  expect(effects[1]).toEqual({ measured: { killed: 1 } });
   const disks = { wipe: nothing, copy: nothing, restore: nothing };
   expect((await effectOf({ kind: 'wipe', nodes }, { broken: { disks } }))?.none?.kind).toBe('no-files');
   expect(await effectOf({ kind: 'wipe', nodes })).toEqual({ measured: { killed: 3, damagedFiles: some } });

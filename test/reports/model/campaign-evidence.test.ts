@@ -38,8 +38,8 @@ test('a claim that is implied by one with enough evidence is sufficient, names t
 
 test('faults that were never injected come first', () => {
   expect(faultRows(tally)).toEqual([
-    { kind: 'partition', injected: 0, operations: 0 },
-    { kind: 'kill', injected: 12, operations: 7 },
+    { kind: 'partition', injected: 0, operations: 0, effect: '' },
+    { kind: 'kill', injected: 12, operations: 7, effect: '' },
   ]);
   expect(describeCampaignFaults(tally)).toBe('Faults: partition 0×, kill 12×.');
 });

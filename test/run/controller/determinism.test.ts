@@ -63,7 +63,7 @@ describe('the same seed gives the same history', () => {
 
   test('as the pinned one, so that any change to the meaning of a seed is noticed', async () => {
     expect(await fingerprint()).toMatchInlineSnapshot(
-      `"35bd2f7837b3fe27 684549279b7a74fde22e9b90508a28abfb56e36794df5be0fb414cf8f1e6e91c"`,
+      `"35bd2f7837b3fe27 4b92fd4a50981e4a371686587832081498acbf6b1c8b8df507e4cc14080efd92"`,
     );
   });
 });

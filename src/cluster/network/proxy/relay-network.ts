@@ -4,7 +4,7 @@
 // there, so it knows which link a connection uses. Relays preserve TCP's guarantees: faults delay bytes or reset a
 // connection, but never lose, duplicate or reorder them. A connection to a node that is down is refused, not accepted.
 //
-// Reading order: this file, relay.ts, link.ts, claim-ports.ts. relays.ts and relay-process.ts run all this in a separate
+// Reading order: this file, relay.ts, link.ts, claim-ports.ts, bypasses.ts. relays.ts and relay-process.ts run all this in a separate
 // process.
 
 import { setTimeout as sleep } from 'node:timers/promises';

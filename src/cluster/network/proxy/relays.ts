@@ -9,6 +9,7 @@ import { compiledFile } from '../../../base/compiled-file.js';
 import { PendingRequests } from '../../real/pending-requests.js';
 import { describeExit } from '../../real/process-control.js';
 import type { Addresses, LinkChange, Network } from '../../real/runtime.js';
+import { findBypasses } from './bypasses.js';
 import { type AddressBook, lookUp, type RelayNetwork } from './relay-network.js';
 
 /** The first message to the relay process. */
@@ -93,6 +94,11 @@ export class Relays implements Network {
 
   addresses(node: string, viewer = node): Addresses {
     return lookUp(this.#book, viewer, node);
+  }
+
+  /** Implements `FaultMonitor.bypasses`, given the IDs of each node's processes. */
+  bypasses(processes: ReadonlyMap<string, readonly number[]>): Promise<Link[]> {
+    return findBypasses(this.#book, processes);
   }
 
   change(links: readonly Link[], change: LinkChange): Promise<void> {

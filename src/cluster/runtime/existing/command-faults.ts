@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS, type ClockSetting, type Link } from '../../../api/cluster.js';
-import type { Command, ExistingNode, FaultCommands } from '../../../api/existing.js';
+import type { Command, ExistingNode, FaultCommands, VerifyCommands } from '../../../api/existing.js';
 import { formatAddress } from '../../../base/address.js';
 import { ExistingClusterError } from '../../real/errors.js';
 import { connectionError } from '../../real/probes.js';
@@ -36,6 +36,9 @@ interface CommandFaultsOptions {
   readonly nodes: readonly string[];
   readonly nodeOf: (node: string) => ExistingNode;
   readonly commands: FaultCommands;
+  readonly verify: VerifyCommands;
+  /** Runs a command, and rejects unless it exits with 0. */
+  readonly run: (command: NodeCommand) => Promise<void>;
   /** How long a restarted node may take to accept connections. */
   readonly startTimeoutMs: number;
   readonly time: RealTime;
@@ -49,6 +52,8 @@ export class CommandFaults {
   readonly #options: CommandFaultsOptions;
   /** Partitioned client links. They are emulated here, because a real one could also block the commands. */
   readonly #blockedClientLinks = new Set<string>();
+  /** The argument with which each fault was last injected, by ID. */
+  readonly #subjects = new Map<string, Subject>();
   #isStopping = false;
 
   constructor(options: CommandFaultsOptions) {
@@ -98,6 +103,20 @@ export class CommandFaults {
     return this.#blockedClientLinks.has(link.join(' '));
   }
 
+  /** Implements `FaultMonitor.confirm`. */
+  async confirm(name: FaultName, node: string, from?: string): Promise<boolean | undefined> {
+    const { verify, run, injected } = this.#options;
+    const id = idOf(name, node, from);
+    const subject = this.#subjects.get(id);
+    if (!verify[name] || !subject || !injected.has(id)) return undefined;
+    // A mistake in the definition fails the run, whereas a command that fails says that the fault is not in effect.
+    const command = await this.#failingRun((async () => this.#command(name, subject, verify))());
+    return run({ ...command, name: `verify ${name}` }).then(
+      () => true,
+      () => false,
+    );
+  }
+
   /** Undoes all faults and waits for restarted nodes. Returns the errors. */
   async stop(): Promise<readonly Error[]> {
     this.#isStopping = true;
@@ -107,8 +126,8 @@ export class CommandFaults {
     return [...errors, ...(await errorsOf(restarted.map((node) => this.#untilReachable(node))))];
   }
 
-  #command(name: keyof FaultCommands, context: Subject): NodeCommand {
-    const create = this.#options.commands[name] as ((context: Subject) => unknown) | undefined;
+  #command(name: keyof FaultCommands, context: Subject, commands = this.#options.commands): NodeCommand {
+    const create = commands[name] as ((context: Subject) => unknown) | undefined;
     if (!create) throw new Error(`existing({ commands }) has no ${name}.`);
     const command = create(context);
     if (isCommand(command)) return { name, node: context.node, from: context.from?.node, command };
@@ -127,6 +146,7 @@ export class CommandFaults {
     const id = idOf(name, node, from);
     if (injected.has(id)) return;
     const context = { ...nodeOf(node), ...(from !== undefined && { from: nodeOf(from) }) };
+    this.#subjects.set(id, context);
     await injected.inject(id, this.#command(name, context), this.#command(inverseOf[name], context));
   }
 
@@ -143,9 +163,9 @@ export class CommandFaults {
   }
 
   /** Waits for a step. An error also rejects the run, because the state of the cluster is then unknown. */
-  async #failingRun(step: Promise<void>): Promise<void> {
+  async #failingRun<Result>(step: Promise<Result>): Promise<Result> {
     try {
-      await step;
+      return await step;
     } catch (error) {
       this.#options.time.fail(error as Error);
       throw error;
@@ -176,7 +196,9 @@ export class CommandFaults {
   #setClock(node: string, setting: ClockSetting): Promise<void> {
     if (setting.offsetMs === 0 && setting.driftPpm === 0) return this.#undo('setClock', node);
     const { injected, nodeOf } = this.#options;
-    const command = this.#command('setClock', { ...nodeOf(node), ...setting });
+    const subject = { ...nodeOf(node), ...setting };
+    const command = this.#command('setClock', subject);
+    this.#subjects.set(idOf('setClock', node), subject);
     return injected.inject(idOf('setClock', node), command, this.#command('resetClock', nodeOf(node)));
   }
 

@@ -120,7 +120,7 @@ class ExistingRuntime implements Runtime {
 
   async create(context: ClusterContext, _program: Program, signal: AbortSignal): Promise<Deployment> {
     const definition = this.#definition;
-    const { commands = {}, commandTimeoutMs = 10_000, startTimeoutMs = 30_000 } = definition;
+    const { commands = {}, verify = {}, commandTimeoutMs = 10_000, startTimeoutMs = 30_000 } = definition;
     const { nodes, dir, time } = context;
     const nodeOf = (node: string): ExistingNode => resolveNode(node, definition);
     const identity = createHash('sha256').update(Object.values(definition.addresses).sort().join(' '));
@@ -130,17 +130,18 @@ class ExistingRuntime implements Runtime {
     for (const warning of journal.warnings(this.#cwd)) process.stderr.write(`${warning}\n`);
     mkdirSync(join(dir, 'logs'), { recursive: true });
     await requireReachable(nodes.map(nodeOf));
-    const injected = (this.#injected = new InjectedFaults(
-      (command) => runCommand(command, context.log(command.node), this.#cwd, commandTimeoutMs),
-      (undos) => {
-        journal.record(undos);
-        writeUndoScript(join(dir, 'undo.sh'), this.#cwd, journal.file, undos);
-      },
-    ));
+    const run = (command: NodeCommand): Promise<void> =>
+      runCommand(command, context.log(command.node), this.#cwd, commandTimeoutMs);
+    const injected = (this.#injected = new InjectedFaults(run, (undos) => {
+      journal.record(undos);
+      writeUndoScript(join(dir, 'undo.sh'), this.#cwd, journal.file, undos);
+    }));
     const faults = (this.#faults = new CommandFaults({
       nodes,
       nodeOf,
       commands,
+      verify,
+      run,
       startTimeoutMs,
       time,
       injected,
@@ -152,6 +153,7 @@ class ExistingRuntime implements Runtime {
         addresses: (node) => ({ main: { host: nodeOf(node).host, port: nodeOf(node).port } }),
         change: (links, change) => faults.changeLinks(links, change),
       },
+      monitor: { confirm: (...subject) => faults.confirm(...subject) },
     };
   }
 

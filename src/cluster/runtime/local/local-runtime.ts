@@ -110,17 +110,24 @@ function spawnLocal(command: Command, log: NodeLog, reaper: Reaper): Spawned {
   };
 }
 
-function createNode(id: string, context: ClusterContext, program: Program, reaper: Reaper): ProcessNode {
+/** A node, and the control of its processes. */
+interface LocalNode {
+  readonly node: ProcessNode;
+  readonly processes: ProcessControl;
+}
+
+function createNode(id: string, context: ClusterContext, program: Program, reaper: Reaper): LocalNode {
   const dir = resolve(dataDirOf(context.dir, id));
   const dataDir = join(dir, 'data');
   const files = new DataDirectory(dataDir, join(dir, 'backup'));
   mkdirSync(dataDir, { recursive: true });
+  const processes = new ProcessControl(
+    (command) => spawnLocal(command, context.log(id), reaper),
+    (exit) => node.onExit(exit),
+  );
   const node: ProcessNode = new ProcessNode(id, context, program, {
     dataDir,
-    processes: new ProcessControl(
-      (command) => spawnLocal(command, context.log(id), reaper),
-      (exit) => node.onExit(exit),
-    ),
+    processes,
     clock: correctClock,
     disk: {
       ...healthyDisk,
@@ -131,7 +138,7 @@ function createNode(id: string, context: ClusterContext, program: Program, reape
       counters: () => Promise.resolve({ damagedFiles: files.damagedFiles }),
     },
   });
-  return node;
+  return { node, processes };
 }
 
 /** The runtime of `--cluster processes`. */
@@ -149,8 +156,15 @@ export class LocalRuntime implements Runtime {
     const network =
       program.network ?? (this.#relays = await Relays.start(config, (error) => time.fail(error)));
     this.#data = join(dir, 'nodes');
-    this.#nodes = new Map(nodes.map((id) => [id, createNode(id, context, program, this.#reaper)]));
-    return { nodes: this.#nodes, network };
+    const local = nodes.map((id) => ({ id, ...createNode(id, context, program, this.#reaper) }));
+    this.#nodes = new Map(local.map(({ id, node }) => [id, node]));
+    const bypasses = async () => {
+      const pids = await Promise.all(
+        local.map(async ({ id, processes }) => [id, await processes.pids()] as const),
+      );
+      return this.#relays?.bypasses(new Map(pids));
+    };
+    return { nodes: this.#nodes, network, monitor: { bypasses } };
   }
 
   async remove(): Promise<void> {
