@@ -123,6 +123,8 @@ extern const char stub_probe[], stub_probe_end[];
 
 __asm__(".pushsection skew_stub, \"ax\", @progbits\n"
         ".balign 16\n"
+        // The arm64 linker resolves a reference through the global offset table correctly only for a global label.
+        ".globl stub_probe, stub_probe_end\n"
         "stub_probe:\n"
 #if defined(__x86_64__)
         "  mov $" NUMBER(SYS_mmap) ", %eax\n"
