@@ -171,8 +171,8 @@ export function explainNoEffect({ kind, nodes, amount = 0 }: NoEffect): readonly
       ];
     case 'not-observed':
       return [
-        `it could not be measured${who && ` on ${who}`}, and clients saw no outage that only it explains`,
-        'Raise --fault-duration or --fault-interval. On an existing cluster, check its command or add one to verify.',
+        `it could not be measured, and clients saw no outage that only it explains`,
+        'Raise --fault-duration or --fault-interval. On an existing cluster, check the fault’s command, or add a verify command.',
       ];
     case 'no-traffic':
       return [`${who} exchanged no traffic while it lasted`, MORE_FAULTS];

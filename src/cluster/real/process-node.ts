@@ -75,6 +75,8 @@ export class ProcessNode implements NodeControl, MachineEvents {
   #diskHealedAt = -Infinity;
   /** Whether the node exited because its disk is failing. */
   #awaitsDisk = false;
+  /** How often it has done so. */
+  #diskExits = 0;
   #onCrashPoint: (() => void) | undefined;
 
   constructor(id: string, context: ClusterContext, program: Program, machine: Machine) {
@@ -169,7 +171,7 @@ export class ProcessNode implements NodeControl, MachineEvents {
     const machineError = this.#machine.diagnose?.(exit);
     if (machineError) return time.fail(machineError);
     this.#awaitsDisk = this.#isDiskFailing;
-    if (this.#awaitsDisk) return;
+    if (this.#awaitsDisk) return void this.#diskExits++;
     if (this.isDamaged) return this.#log.note('stays down, because its files are damaged');
     if (wasReady && performance.now() < this.#diskHealedAt + BLAME_MS)
       return void this.start().catch((error: Error) => reportCrash(error.message));
@@ -213,6 +215,7 @@ export class ProcessNode implements NodeControl, MachineEvents {
     const machineError = current.isKilled ? undefined : this.#machine.diagnose?.(exit);
     if (machineError) throw machineError;
     this.#awaitsDisk = this.#isDiskFailing;
+    if (this.#awaitsDisk) this.#diskExits++;
     if (!this.#awaitsDisk && !this.isDamaged) throw this.#program.startError(this.#id, error.message, exit);
   }
 
@@ -253,7 +256,8 @@ export class ProcessNode implements NodeControl, MachineEvents {
         this.#log.note(description);
         return description;
       },
-      counters: () => disk.counters(),
+      // A disk that is really full counts nothing, but each exit that it causes shows at least one failed call.
+      counters: async () => ({ failedCalls: this.#diskExits, ...(await disk.counters()) }),
     };
   }
 

@@ -27,6 +27,8 @@ interface SkewedClock {
   confirmedMs?: number;
   /** The latest reading that did not. */
   wrongMs?: number;
+  /** Whether a reading was impossible because another fault had killed the node. */
+  wasDown?: boolean;
   reading?: Measured<void>;
 }
 
@@ -56,7 +58,7 @@ export class ClockObserver implements Observer {
   }
 
   #read(node: string, clock: SkewedClock): Measured<void> {
-    const { monitor, nowMs } = this.#context;
+    const { active, monitor, nowMs } = this.#context;
     const { setting, setAtMs } = clock;
     const expectedMs = setting.offsetMs + (setting.driftPpm * (nowMs() - setAtMs)) / 1e6;
     if (
@@ -65,6 +67,7 @@ export class ClockObserver implements Observer {
     )
       return;
     return withValue(monitor.clock(node), (skewMs) => {
+      if (skewMs === undefined && active.intended(node) === 'down') clock.wasDown = true;
       if (skewMs === undefined || clock.setting !== setting) return;
       const rounded = Math.round(skewMs * 10) / 10 || 0;
       if (Math.abs(skewMs - expectedMs) <= Math.abs(expectedMs) / 2) clock.confirmedMs = rounded;
@@ -82,9 +85,11 @@ export class ClockObserver implements Observer {
 
   afterHealing(): Measured<readonly Finding[]> {
     if (this.#clocks.size === 0) return [];
-    const findings = forEach(this.#clocks, ([node, { confirmedMs, wrongMs }]): Measured<Finding> => {
+    const findings = forEach(this.#clocks, ([node, { confirmedMs, wrongMs, wasDown }]): Measured<Finding> => {
       if (confirmedMs !== undefined) return this.#afterReset(node, confirmedMs);
-      return wrongMs === undefined ? {} : noEffect('clock-unchanged', [node], wrongMs);
+      if (wrongMs !== undefined) return noEffect('clock-unchanged', [node], wrongMs);
+      // The user's own command can check the clock of a machine whose server is down.
+      return wasDown && this.#context.cluster !== 'existing' ? noEffect('already-stopped', [node]) : {};
     });
     return withValue(findings, (all) =>
       all.some(({ measured, none }) => measured ?? none) ? all : [this.#indirect.finding()],
