@@ -98,13 +98,6 @@ export function refuse(
   };
 }
 
-/** Resolves to true if the promise fulfills, and to false if it rejects. */
-export const succeeds = (promise: Promise<unknown>): Promise<boolean> =>
-  promise.then(
-    () => true,
-    () => false,
-  );
-
 /** Settles like `promise`, or rejects after the timeout with a message such as `No response within 0.5 s`. */
 export function withTimeout<Result>(
   timeoutMs: number,

@@ -71,12 +71,12 @@ export const bucardo = defineTarget({
   ],
   defaults: { workload: 'register', nodes: 3, faults: [] },
   nodes: server({
-    ...dockerImage('bucardo'),
+    ...dockerImage('postgres', 'bucardo.Dockerfile'),
     command({ id, dir, port, nodes, options: { conflict } }) {
       const databases =
         id === nodes[0]?.id ? nodes.map((node) => `${node.id}:${node.host}:${node.port}`) : [];
       const strategy = conflict === 'ranked' ? nodes.map((node) => node.id).join(' ') : 'bucardo_latest';
-      return ['tini', '-s', '--', 'sh', 'start-node', dir, port, strategy, ...databases];
+      return ['sh', 'start-bucardo-node', dir, port, strategy, ...databases];
     },
     joined: hasJoined,
     startTimeoutMs: 60_000,

@@ -10,7 +10,6 @@ import {
   whereCheckable,
   z,
 } from 'splitbrain';
-import { succeeds } from '../connection.js';
 import { claim, dockerImage } from '../database.js';
 import { sendHttp } from '../http.js';
 import { bodyOf, DATABASE, openClient } from './client.js';
@@ -90,7 +89,7 @@ export const couchdb = defineTarget({
   nodes: server({
     ...dockerImage('conda-forge', 'couchdb.Dockerfile'),
     command: ({ dir, host, port }) => ['sh', 'start-couchdb-node', dir, host, port],
-    ready: (node) => succeeds(createDatabases(node)),
+    ready: (node) => createDatabases(node).then(() => true),
     joined: hasJoined,
     startTimeoutMs: 120_000,
   }),

@@ -12,7 +12,6 @@ import {
   z,
 } from 'splitbrain';
 import { withImplied } from 'splitbrain/checkers';
-import { succeeds } from '../connection.js';
 import { claim, dockerImage, nodeIndex } from '../database.js';
 import { call, openClient, range } from './client.js';
 
@@ -55,7 +54,7 @@ const HEALTH_CHECK_TIMEOUT_MS = 1_000;
 const RECONFIGURATION_TIMEOUT_MS = 5_000;
 
 const canRead = (node: ServerContext, serializable: boolean): Promise<boolean> =>
-  succeeds(range(node, '', serializable, AbortSignal.timeout(HEALTH_CHECK_TIMEOUT_MS)));
+  range(node, '', serializable, AbortSignal.timeout(HEALTH_CHECK_TIMEOUT_MS)).then(() => true);
 
 const peerUrl = ({ host, ports }: NodeAddress): string => `http://${host}:${ports['peer']}`;
 const advertisedPeerUrl = (node: ServerContext): string =>

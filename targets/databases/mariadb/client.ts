@@ -1,7 +1,7 @@
 import { createConnection as createSocket } from 'node:net';
 import type { Connection as Driver, RowDataPacket } from 'mysql2/promise';
 import type { OpenClient, OperationFunction, Value } from 'splitbrain';
-import { type Address, CONNECT_TIMEOUT_MS, Connection, refuse, succeeds } from '../connection.js';
+import { type Address, CONNECT_TIMEOUT_MS, Connection, refuse } from '../connection.js';
 import { type Entry, parseValue } from '../database.js';
 import { type Dialect, failoverClient, type Statements, staticClient } from '../sql.js';
 import type { MariadbOptions } from './options.js';
@@ -42,7 +42,7 @@ export const query = (
   connect(node).use(async (driver) => (await driver.query<RowDataPacket[]>(sql, parameters))[0][0]);
 
 /** Returns true if a node accepts queries. */
-export const isReady = (node: Address): Promise<boolean> => succeeds(query(node, 'SELECT 1'));
+export const isReady = (node: Address): Promise<boolean> => query(node, 'SELECT 1').then(() => true);
 
 async function select(driver: Driver, condition: string, ...parameters: string[]): Promise<readonly Entry[]> {
   type Row = RowDataPacket & { name: string; value: string | null };

@@ -54,7 +54,7 @@ const dynamicConfiguration = ({ replication }: PatroniOptions) => ({
       ...{ wal_keep_size: '1GB', wal_retrieve_retry_interval: '500ms' },
       // Detect partitions and disconnected clients quickly.
       ...{ wal_receiver_timeout: '3s', wal_sender_timeout: '3s', client_connection_check_interval: '500ms' },
-      ...{ recovery_init_sync_method: 'syncfs', log_min_error_statement: 'panic' },
+      log_min_error_statement: 'panic',
     },
   },
 });
@@ -62,7 +62,7 @@ const dynamicConfiguration = ({ replication }: PatroniOptions) => ({
 /** Returns the local configuration of a node. The first node is the initial leader. */
 function localConfiguration({ id, host, ports, dir, nodes, options }: ServerContext) {
   const address = (port: string): string => `${host}:${ports[port]}`;
-  const copy = { command: `cp -a /opt/empty ${dir}/postgres`, no_params: true };
+  const copy = { command: `sh init-data ${dir}/postgres`, no_params: true };
   return {
     ...{ scope: 'main', name: id },
     log: { deduplicate_heartbeat_logs: true },
@@ -131,15 +131,14 @@ export const patroni = defineTarget({
   exemptions: () => [exemptFromCorruption('PostgreSQL treats a damaged WAL record as the end of the WAL')],
   defaults: { workload: 'append-log', nodes: 3, faults: ['partition', 'kill'] },
   nodes: server({
-    ...dockerImage('patroni'),
+    ...dockerImage('postgres', 'patroni.Dockerfile'),
     ports: ['postgres', 'patroni', 'etcd', 'etcdPeer'],
     env: (node) => ({ PATRONI_CONFIGURATION: JSON.stringify(localConfiguration(node)) }),
     command({ id, dir, host, ports, nodes }) {
       const [client, peer] = [`http://${host}:${ports['etcd']}`, `http://${host}:${ports['etcdPeer']}`];
       const members = nodes.map((node) => `${node.id}=http://${node.host}:${node.ports['etcdPeer']}`);
       return [
-        // Patroni detaches the postmaster, so tini acts as its subreaper.
-        ...['tini', '-s', '--', 'bash', 'start-node', dir, host, ports['etcd'] as number],
+        ...['bash', 'start-patroni-node', dir, host, ports['etcd'] as number],
         ...['--name', id, '--log-level', 'warn'],
         ...['--listen-client-urls', client, '--advertise-client-urls', client],
         ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],

@@ -11,7 +11,6 @@ import {
   type ServerDefinition,
   whereCheckable,
 } from 'splitbrain';
-import { succeeds } from '../connection.js';
 import { dockerImage } from '../database.js';
 import { sqlOperations, validateFailover } from '../sql.js';
 import { connect, firstRow, openClient } from './client.js';
@@ -119,7 +118,7 @@ export const postgres = defineTarget<PostgresOptions>({
   nodes: server({
     ...dockerImage('postgres'),
     command,
-    ready: (node) => succeeds(connect(node).use((driver) => prepare(driver, node))),
+    ready: (node) => connect(node).use((driver) => prepare(driver, node).then(() => true)),
     promote,
     // Copying the initial data directory is slow on a fault-injecting disk.
     startTimeoutMs: 120_000,

@@ -12,7 +12,7 @@ import {
   whereCheckable,
   z,
 } from 'splitbrain';
-import { succeeds, withTimeout } from '../connection.js';
+import { withTimeout } from '../connection.js';
 import { claim, dockerImage, slowStart } from '../database.js';
 import { connect, openClient, readStream } from './client.js';
 
@@ -106,9 +106,9 @@ export const rabbitmq = defineTarget({
     ...dockerImage('rabbitmq'),
     command: ({ id, dir, port, nodes, options: { partitions } }) => [
       ...['sh', 'start-node', dir, port, (partitions as string).replace('-', '_'), id],
-      ...nodes.map((node) => `${node.host}=${node.id}`),
+      ...nodes.map((node) => node.id),
     ],
-    ready: (node) => succeeds(connect(node).use(() => {})),
+    ready: (node) => connect(node).use(() => true),
     startTimeoutMs: 300_000,
     joined: (node) => connect(node).use((channel) => hasJoined(channel, node)),
     unsupported: { clock: 'the Erlang runtime compensates for clock changes' },

@@ -79,7 +79,7 @@ export const redisSentinel = defineTarget({
     command: ({ id, dir, nodes, options }) => [
       ...['sh', 'start-node', options['server'] as string, dir, id, majorityOf(nodes.length)],
       ...[options['minReplicas'] as number, options['appendfsync'] as string],
-      ...nodes.map(({ id, host, ports }) => [host, id, ports['server'], ports['sentinel']].join()),
+      ...nodes.map(({ id, ports }) => [id, ports['server'], ports['sentinel']].join()),
     ],
     joined: hasJoined,
     driver: '@redis/client',

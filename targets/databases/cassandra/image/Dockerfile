@@ -31,3 +31,4 @@ RUN cd /tmp && mkdir node \
  && until grep -q 'jump to NORMAL' log; do kill -0 $! && sleep 1 || exit; done \
  && kill $!; wait $!; test -e /opt/cassandra.jsa && rm -r node log start-node logback.xml
 ENV JDK_JAVA_OPTIONS=-XX:SharedArchiveFile=/opt/cassandra.jsa
+USER nobody

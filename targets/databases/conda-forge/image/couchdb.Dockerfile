@@ -8,3 +8,4 @@ RUN sh install couchdb.sha256 /opt/couchdb
 
 FROM $BASE
 COPY --from=files /opt/couchdb /opt/couchdb
+USER nobody

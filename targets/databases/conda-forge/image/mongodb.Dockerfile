@@ -10,3 +10,4 @@ RUN sh install mongodb-$VERSION.sha256 /opt/mongodb && rm /opt/mongodb/bin/mongo
 FROM $BASE
 COPY --from=files /opt/mongodb /opt/mongodb
 ENV PATH=$PATH:/opt/mongodb/bin
+USER nobody

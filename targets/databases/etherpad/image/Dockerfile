@@ -14,6 +14,7 @@ RUN npm ci --ignore-scripts --strict-ssl=false \
 
 FROM $BASE
 RUN apt-get update \
- && apt-get install -y --no-install-recommends node-sqlite3 \
+ && apt-get install -y --no-install-recommends nodejs node-sqlite3 \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
 COPY --from=files /etherpad /opt/etherpad
+USER nobody

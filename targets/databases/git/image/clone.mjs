@@ -3,7 +3,15 @@
 // MERGING is `hub` to rebase onto the repository at the URL and push to it, or `anywhere` to fetch from the clones at the
 // URLs and merge.
 import { execFile, spawn } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -33,7 +41,11 @@ const gitWithin = async (timeout, ...words) => {
 };
 const git = (...words) => gitWithin(0, ...words);
 
+/** Creates the repositories. The hub appears last, so a node that is killed in the middle starts over. */
 async function make() {
+  for (const path of [clone, `${folder}/hub.new`]) rmSync(path, { recursive: true, force: true });
+  mkdirSync(clone, { recursive: true });
+  await git('init', '--quiet', '--initial-branch=main');
   await git('config', 'gc.auto', '0');
   for (const [index, remote] of remotes.entries()) await git('remote', 'add', remote, urls[index]);
   // Git's built-in merge driver for append-only files keeps the lines of both sides.
@@ -45,7 +57,8 @@ async function make() {
   delete env.GIT_AUTHOR_DATE;
   delete env.GIT_COMMITTER_DATE;
   // Only the first node's is used.
-  await git('clone', '--quiet', '--bare', '.', '../hub');
+  await git('clone', '--quiet', '--bare', '.', '../hub.new');
+  renameSync(`${folder}/hub.new`, `${folder}/hub`);
 }
 
 /** Cleans up after killed Git commands. Committed data is kept. */
@@ -117,8 +130,6 @@ async function handle({ method, url }, content) {
   return null;
 }
 
-mkdirSync(clone, { recursive: true });
-await git('init', '--quiet', '--initial-branch=main');
 await (existsSync(`${folder}/hub`) ? tidy() : make());
 const daemon = [
   'daemon',

@@ -29,3 +29,4 @@ RUN cd /tmp && mkdir node \
  && { sh ./start-node node 1 1@127.0.0.1:7001 listeners=CLIENT://127.0.0.1:7000,CONTROLLER://127.0.0.1:7001 >log & } \
  && timeout 300 sh -c 'until grep -q "Kafka Server started" log; do sleep 1; done' \
  && kill $!; wait $!; test -e /opt/kafka/classes.jsa && rm -r node log start-node
+USER nobody

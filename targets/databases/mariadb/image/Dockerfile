@@ -4,6 +4,7 @@ FROM $BASE
 RUN apt-get update \
  && apt-get install -y --no-install-recommends mariadb-server galera-4 rsync \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /var/lib/mysql/*
-COPY server.cnf objects.sql /etc/splitbrain/
+COPY --chown=mysql server.cnf objects.sql /etc/splitbrain/
+USER mysql
 RUN mariadb-install-db --defaults-file=/etc/splitbrain/server.cnf --datadir=/var/lib/mysql/empty \
     --skip-test-db --extra-file=/etc/splitbrain/objects.sql

@@ -4,3 +4,4 @@ FROM $BASE
 RUN apt-get update \
  && apt-get install -y --no-install-recommends nats-server \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
+USER nobody

@@ -8,7 +8,7 @@ RUN command -v initdb || { \
    && apt-get install -y --no-install-recommends postgresql-17 \
    && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb; }
 ENV PATH=$PATH:/usr/lib/postgresql/17/bin LC_ALL=C.UTF-8
-RUN install -d -o postgres -g postgres /opt/empty \
- && setpriv --reuid=postgres --regid=postgres --clear-groups \
-    initdb -D /opt/empty --encoding=UTF8 --locale=C --auth=trust \
+RUN install -d -o postgres -g postgres /opt/empty
+USER postgres
+RUN initdb -D /opt/empty --encoding=UTF8 --locale=C --auth=trust \
  && echo 'host all,replication all all trust' >> /opt/empty/pg_hba.conf

@@ -7,7 +7,10 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb \
  && find /usr/lib/rabbitmq/lib/*/plugins -maxdepth 1 -name 'rabbitmq_*' \
     ! -name 'rabbitmq_prelaunch-*' ! -name 'rabbitmq_peer_discovery_common-*' -exec rm -r {} +
-# Nodes authenticate each other with the Erlang cookie.
-RUN echo splitbrain >/root/.erlang.cookie && chmod 400 /root/.erlang.cookie
 COPY start-node join-nodes /tmp/
-RUN cd /tmp && sh ./join-nodes && rm start-node join-nodes
+# Nodes authenticate each other with the Erlang cookie in their home directory.
+ENV HOME=/var/lib/rabbitmq
+RUN echo splitbrain >~/.erlang.cookie && chmod 400 ~/.erlang.cookie \
+ && cd /tmp && sh ./join-nodes && rm start-node join-nodes \
+ && chown -R rabbitmq: ~ /var/log/rabbitmq
+USER rabbitmq

@@ -5,3 +5,4 @@ RUN command -v redis-server || command -v valkey-server || { \
       apt-get update \
    && apt-get install -y --no-install-recommends redis-server valkey-server \
    && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb; }
+USER nobody

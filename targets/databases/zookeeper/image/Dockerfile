@@ -4,3 +4,4 @@ FROM $BASE
 RUN apt-get update \
  && apt-get install -y --no-install-recommends openjdk-21-jre-headless libzookeeper-java \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
+USER nobody

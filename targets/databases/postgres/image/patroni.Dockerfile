@@ -1,5 +1,5 @@
 # PostgreSQL, Patroni and etcd from Debian, with a template data directory that each node copies. The first steps are the
-# same as in the postgres image, so that both share those layers.
+# same as in Dockerfile, so that both share those layers.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN command -v initdb || { \
@@ -9,12 +9,13 @@ RUN command -v initdb || { \
    && apt-get install -y --no-install-recommends postgresql-17 \
    && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb; }
 ENV PATH=$PATH:/usr/lib/postgresql/17/bin LC_ALL=C.UTF-8
-RUN install -d -o postgres -g postgres /opt/empty \
- && setpriv --reuid=postgres --regid=postgres --clear-groups \
-    initdb -D /opt/empty --encoding=UTF8 --locale=C --auth=trust \
+RUN install -d -o postgres -g postgres /opt/empty
+USER postgres
+RUN initdb -D /opt/empty --encoding=UTF8 --locale=C --auth=trust \
  && echo 'host all,replication all all trust' >> /opt/empty/pg_hba.conf
+USER root
 RUN apt-get update \
- && apt-get install -y --no-install-recommends patroni python3-etcd etcd-server tini \
+ && apt-get install -y --no-install-recommends patroni python3-etcd etcd-server \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
-RUN echo 'CREATE TABLE objects (key text PRIMARY KEY, value jsonb)' \
-  | setpriv --reuid=postgres --regid=postgres --clear-groups postgres --single -D /opt/empty postgres
+USER postgres
+RUN echo 'CREATE TABLE objects (key text PRIMARY KEY, value jsonb)' | postgres --single -D /opt/empty postgres

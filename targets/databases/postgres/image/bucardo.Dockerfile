@@ -1,5 +1,5 @@
 # PostgreSQL and Bucardo from Debian, with a template data directory that each node copies. The first steps are the same as
-# in the postgres image, so that both share those layers.
+# in Dockerfile, so that both share those layers.
 ARG BASE=debian:trixie-slim
 FROM $BASE
 RUN command -v initdb || { \
@@ -9,18 +9,20 @@ RUN command -v initdb || { \
    && apt-get install -y --no-install-recommends postgresql-17 \
    && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb; }
 ENV PATH=$PATH:/usr/lib/postgresql/17/bin LC_ALL=C.UTF-8
-RUN install -d -o postgres -g postgres /opt/empty \
- && setpriv --reuid=postgres --regid=postgres --clear-groups \
-    initdb -D /opt/empty --encoding=UTF8 --locale=C --auth=trust \
+RUN install -d -o postgres -g postgres /opt/empty
+USER postgres
+RUN initdb -D /opt/empty --encoding=UTF8 --locale=C --auth=trust \
  && echo 'host all,replication all all trust' >> /opt/empty/pg_hba.conf
+USER root
 RUN apt-get update \
- && apt-get install -y --no-install-recommends bucardo postgresql-plperl-17 tini \
+ && apt-get install -y --no-install-recommends bucardo postgresql-plperl-17 \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
-# The template includes Bucardo's own database, which also takes seconds to create.
-RUN mkdir -p /run/bucardo /var/log/bucardo \
+RUN install -d -o postgres -g postgres /run/bucardo /var/log/bucardo \
  && printf 'dbhost=127.0.0.1\ndbuser=postgres\ndbname=bucardo\npiddir=/run/bucardo\n' > /etc/bucardorc \
- && as='setpriv --reuid=postgres --regid=postgres --clear-groups' \
- && $as pg_ctl start -w -D /opt/empty -o '-c unix_socket_directories= -c listen_addresses=127.0.0.1 -p 5999' \
- && psql -h 127.0.0.1 -p 5999 -U postgres -c 'CREATE TABLE objects (key text PRIMARY KEY, value jsonb)' \
+ && chmod 644 /etc/bucardorc
+USER postgres
+# The template includes Bucardo's own database, which also takes seconds to create.
+RUN pg_ctl start -w -D /opt/empty -o '-c unix_socket_directories= -c listen_addresses=127.0.0.1 -p 5999' \
+ && psql -h 127.0.0.1 -p 5999 -c 'CREATE TABLE objects (key text PRIMARY KEY, value jsonb)' \
  && bucardo install --batch --dbhost 127.0.0.1 --dbport 5999 --dbuser postgres --dbname postgres --piddir /run/bucardo \
- && $as pg_ctl stop -w -D /opt/empty
+ && pg_ctl stop -w -D /opt/empty
