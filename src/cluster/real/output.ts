@@ -71,7 +71,10 @@ class OutputCopier {
   #writeLines(lines: string): void {
     this.#noteOmissions();
     const prefix = `${(performance.now() - this.#startedAt).toFixed(3)} `;
-    const bytes = Buffer.from(`${prefix}${lines.replaceAll(/\r?\n/g, `\n${prefix}`)}\n`, 'latin1');
+    const bytes = Buffer.from(
+      `${prefix}${lines.replace(/\r$/, '').replaceAll(/\r?\n/g, `\n${prefix}`)}\n`,
+      'latin1',
+    );
     this.#budget -= bytes.length;
     this.#write(bytes);
   }

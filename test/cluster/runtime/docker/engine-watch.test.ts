@@ -127,7 +127,7 @@ describe('sweepLeftovers rejects with a helpful message if the engine', () => {
       }),
       async (host) => {
         vi.stubEnv('DOCKER_HOST', host);
-        expect(await sweepLeftovers()).toEqual({ containers: 0, networks: 0 });
+        expect(await sweepLeftovers()).toEqual({ containers: 0, volumes: 0, networks: 0 });
       },
     ));
 });

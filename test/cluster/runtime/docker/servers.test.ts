@@ -242,7 +242,8 @@ describeWithDocker('servers in any language, in containers', () => {
     await timed('cut power to a node', () => cluster.faults.losePower?.(['n1']));
     await cluster.faults.restart(['n1']);
     expect(await read(cluster, 'n1')).toBe('s01s');
-    expect(await cluster.monitor?.disk('n1')).toMatchObject({ discardedWrites: 3 });
+    // The server's socket is discarded too.
+    expect((await cluster.monitor?.disk('n1'))?.discardedWrites).toBeGreaterThanOrEqual(3);
 
     await cluster.faults.slowDisk?.(['n1'], 300);
     expect(await timed('write with a slow sync', () => invoke(cluster, 'n1', 'write', 1))).toBeGreaterThan(

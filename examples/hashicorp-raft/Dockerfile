@@ -1,0 +1,4 @@
+FROM scratch
+COPY kv /kv
+USER 1234
+ENTRYPOINT ["/kv"]
