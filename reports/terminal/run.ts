@@ -39,6 +39,7 @@ import {
   statusOf,
   titleOf,
 } from '../model/guarantees.js';
+import { describeDelays, describeImpact, describeImpactByKind, impactNotes } from '../model/impact.js';
 import { describeRollbacks, rollbacksIn } from '../model/logs.js';
 import { capitalize, listSome, present, withCount } from '../model/phrases.js';
 import { describeRun } from '../model/settings.js';
@@ -128,10 +129,7 @@ function headerLines(run: RunRecord, terminal: Terminal, maxNames: number, maxRe
       ...reasons,
     ]),
     omitted > 0 && maxReasons > 0 && dim(`  … and ${pluralize(omitted, 'more reason')}`),
-    ...terminal.paragraphs(
-      notes.map((note) => showText(note, 400)),
-      yellow,
-    ),
+    ...terminal.paragraphs([...notes.map((note) => showText(note, 400)), ...impactNotes(run)], yellow),
   ]);
 }
 
@@ -154,6 +152,7 @@ function overview(run: RunRecord): string[] {
       ? []
       : [summarizeEffects(verdict.faults), ...ineffectiveNotes(verdict).slice(0, MAX_INEFFECTIVE)]),
     ...verdict.faults.map(describeFaultFailure),
+    verdict.valid !== false && describeImpact(verdict.impact),
     ...describePerformance(run).map(([name, value]) => `${capitalize(name)}: ${value}.`),
     isolation,
     !isolation && verdict.valid === false && describeWeakest(weakestBroken.filter(isObservable)),
@@ -279,6 +278,11 @@ function activityLines({ verdict, history, plan }: RunRecord, terminal: Terminal
   ];
   return [
     ...(faultRows.length > 0 ? terminal.table(faultRows) : [dim('  no faults')]),
+    ...terminal.paragraphs([
+      describeImpact(verdict.impact),
+      ...describeImpactByKind(verdict.impact),
+      describeDelays(history.faultDelays),
+    ]),
     ...terminal.paragraphs(
       verdict.faults.map(
         (fault) =>

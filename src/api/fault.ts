@@ -81,6 +81,8 @@ export interface Fault<Fields extends object = object> {
   readonly adminCommand?: string;
   /** Whether the fault runs only if `--faults` names it. New faults are opt-in so that existing seeds keep their plans. */
   readonly optIn?: boolean;
+  /** Whether the fault is an operator's response to an outage, and so never waits for recovery. */
+  readonly isRemedy?: boolean;
   /** Whether the fault requires `--regions`. */
   readonly needsRegions?: boolean;
   /** Present if the fault occurs once, after all others have healed. */

@@ -101,6 +101,16 @@ export interface PlanSettings {
   readonly clockSkewMs?: number | undefined;
   /** The values of all workload options. */
   readonly workloadOptions: { readonly [name: string]: Value };
+  /** The fraction of faults that do not wait for recovery. Default: all. */
+  readonly faultOverlap?: number;
+}
+
+/** The faults that start only when the system serves requests again. */
+export interface RecoveryWait {
+  /** Their IDs. */
+  readonly faults: readonly string[];
+  /** How long each of them waits at most. */
+  readonly maxMs: number;
 }
 
 /** Everything that is random about a run, decided before it starts. */
@@ -150,6 +160,8 @@ export interface Plan extends Requirements {
   readonly final?: readonly FinalRound[];
   readonly clients: readonly PlannedClient[];
   readonly faults: readonly PlannedFault[];
+  /** Absent if every fault starts at its planned time. */
+  readonly recoveryWait?: RecoveryWait;
   readonly network: NetworkPlan;
   readonly clocks: { readonly [node: string]: ClockPlan };
   readonly disk: DiskPlan;

@@ -48,6 +48,29 @@ export interface FaultEvidence {
   };
 }
 
+/** What one fault achieved, from its injection until the system had recovered from it. */
+export interface FaultImpact {
+  readonly id: string;
+  readonly kind: string;
+  /** Whether the system was already unavailable when the fault started. */
+  readonly duringOutage: boolean;
+  readonly unavailableMs: number;
+  /** The time from healing to the end of the outage, if there was one. Absent if the workload ended first. */
+  readonly recoveryMs?: number;
+  /** Absent if the leader is unknown. */
+  readonly leaderChanges?: number;
+}
+
+/** What the faults of a run achieved, from the first one on. */
+export interface RunImpact {
+  /** The number of periods in which no write succeeded, and their total length. */
+  readonly outages: number;
+  readonly unavailableMs: number;
+  /** Absent if the leader is unknown. */
+  readonly leaderChanges?: number;
+  readonly faults: readonly FaultImpact[];
+}
+
 /** Claims that do not apply to a run, because one of its faults is allowed to violate them. */
 export interface SuspendedClaims {
   /** The kind of fault. */
@@ -69,6 +92,8 @@ export interface RunEvidence {
   readonly kinds: readonly KindEvidence[];
   /** The number of operations that succeeded during an effective fault; absent if there was no fault. */
   readonly duringFaults?: number;
+  /** The number of operations that followers refused; present if only the leader serves them. */
+  readonly refusedByFollowers?: number;
   /** Milliseconds from the first invocation to the last. */
   readonly workloadMs: number;
   /** Milliseconds from the last success to the last invocation. */
@@ -121,6 +146,8 @@ export interface Verdict {
   /** The activity and recovery on which a pass is based. */
   readonly evidence?: RunEvidence;
   readonly faults: readonly FaultEvidence[];
+  /** Present for a stored run with faults. */
+  readonly impact?: RunImpact;
 }
 
 /** The position of a history in the hierarchy of guarantees. */

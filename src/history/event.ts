@@ -59,6 +59,9 @@ export const RECOVERY_PROBE = 'recovery-probe';
 /** `f` of the nemesis event whose value is `{ leader }`: the name of the new leader, or null if none is known. */
 export const LEADER_CHANGE = 'leader-change';
 
+/** `f` of the nemesis event whose value is a `FaultDelay`. */
+export const FAULT_DELAY = 'fault-delay';
+
 /** `f` of the nemesis event whose value is a `LogScan`. */
 export const LOG_SCAN = 'log-scan';
 

@@ -106,6 +106,15 @@ export type RecoveryProbe = {
   readonly served: boolean;
 };
 
+/** A fault that did not start as planned, because it or an earlier fault of its kind waited for recovery. */
+export type FaultDelay = {
+  readonly id: string;
+  readonly kind: string;
+  /** `timed-out`: it started although the system had not recovered. `skipped`: too little time was left for it. */
+  readonly outcome: 'started' | 'timed-out' | 'skipped';
+  readonly delayMs: number;
+};
+
 /** The leader from some time on, in nanoseconds. It is null while none is known. */
 export interface LeaderSample {
   readonly time: number;
@@ -131,6 +140,8 @@ export interface History {
   readonly failedFaults?: readonly FailedFault[];
   /** Present if stalled kinds of operations were retried after the final reads. */
   readonly recoveryProbes?: readonly RecoveryProbe[];
+  /** Present if any fault was delayed or skipped. */
+  readonly faultDelays?: readonly FaultDelay[];
   /** Present if the target can find its leader, and found one. */
   readonly leaders?: readonly LeaderSample[];
   /** Present if the nodes' logs were searched for forbidden patterns. */
@@ -212,6 +223,32 @@ export function kindOf(f: string, value: Value): string {
   const steps = stepsOf(value);
   return steps.length > 0 && steps.every(isReadStep) ? 'read-only txn' : f;
 }
+
+/** The kinds of operations that change nothing. A system that cannot accept writes may still serve them. */
+const READ_KINDS: ReadonlySet<string> = new Set([
+  'read',
+  'multi-read',
+  'look-up',
+  'open',
+  'poll',
+  'read-only txn',
+  INSPECT,
+]);
+
+/**
+ * Returns a predicate for the operations whose success shows that the system serves a workload: its writes, or all
+ * operations if it has none.
+ */
+export function serviceCriterion(
+  workload: readonly { readonly f: string; readonly value: Value }[],
+): (f: string, value: Value) => boolean {
+  const isWrite = (f: string, value: Value): boolean => !READ_KINDS.has(kindOf(f, value));
+  return workload.some(({ f, value }) => isWrite(f, value)) ? isWrite : () => true;
+}
+
+/** Returns the node that an operation was meant for, before any redirect. */
+export const plannedNodeOf = ({ redirectedFrom, node }: Operation): string | undefined =>
+  redirectedFrom ?? node;
 
 /** Returns the position of an operation's completion in its source file. */
 export const completionPositionOf = ({ completedIndex, completedSource }: Operation): SourcePosition =>

@@ -12,6 +12,7 @@ import {
   describePosition,
   type EventType,
   eventTypes,
+  FAULT_DELAY,
   HistoryError,
   type HistoryEvent,
   isMap,
@@ -32,6 +33,7 @@ import { importFaults } from './nemesis.js';
 import { renamedKinds } from './old-terminology.js';
 import type {
   FailedFault,
+  FaultDelay,
   FaultWindow,
   History,
   LeaderSample,
@@ -70,6 +72,7 @@ export class HistoryBuilder {
   readonly #windows = new Map<string, Mutable<FaultWindow>>();
   readonly #failedFaults: FailedFault[] = [];
   readonly #recoveryProbes: RecoveryProbe[] = [];
+  readonly #faultDelays: FaultDelay[] = [];
   readonly #leaders: LeaderSample[] = [];
   #logScan: LogScan | undefined;
   /** Nemesis events recorded by another tool. */
@@ -112,6 +115,7 @@ export class HistoryBuilder {
       faults: [...this.#windows.values(), ...faults],
       ...(this.#failedFaults.length > 0 && { failedFaults: this.#failedFaults }),
       ...(this.#recoveryProbes.length > 0 && { recoveryProbes: this.#recoveryProbes }),
+      ...(this.#faultDelays.length > 0 && { faultDelays: this.#faultDelays }),
       ...(this.#leaders.length > 0 && { leaders: this.#leaders }),
       ...(this.#logScan && { logScan: this.#logScan }),
       ...(others.length > 0 && { otherActions: others }),
@@ -214,6 +218,7 @@ export class HistoryBuilder {
     if (f === RECOVERY_PROBE && isRecoveryProbe(value)) return void this.#recoveryProbes.push(value);
     if (f === LEADER_CHANGE && namesLeader(value))
       return void this.#leaders.push({ time, leader: value.leader });
+    if (f === FAULT_DELAY && isFaultDelay(value)) return void this.#faultDelays.push(value);
     if (f === LOG_SCAN && isLogScan(value)) return void (this.#logScan = value);
     const { id, kind, done, triggered, effect } = (value ?? {}) as { readonly [name: string]: Value };
     if ((f !== 'inject' && f !== 'heal') || typeof id !== 'string' || typeof kind !== 'string') {
@@ -249,6 +254,9 @@ const hasFields = (value: Value, types: Readonly<Record<string, string>>): boole
 const isRecoveryProbe = (value: Value): value is RecoveryProbe =>
   hasFields(value, { f: 'string', attempts: 'number', served: 'boolean' }) &&
   (!Object.hasOwn(value as object, 'node') || hasFields(value, { node: 'string' }));
+
+const isFaultDelay = (value: Value): value is FaultDelay =>
+  hasFields(value, { id: 'string', kind: 'string', outcome: 'string', delayMs: 'number' });
 
 const namesLeader = (value: Value): value is Pick<LeaderSample, 'leader'> =>
   isMap(value) && (value['leader'] === null || typeof value['leader'] === 'string');

@@ -30,6 +30,7 @@ export const promote: Fault<NodeFields> = {
   summary: 'promotes a node to leader, even if there already is one',
   needs: [],
   adminCommand: 'promote',
+  isRemedy: true,
   ...onOneNode,
   describe: ({ node }) => (typeof node === 'string' ? `promote ${showName(node)} to leader` : undefined),
   inject(port, { node }) {

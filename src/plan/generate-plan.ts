@@ -30,7 +30,7 @@ import { corruptionFaults } from '../history/corrupted-nodes.js';
 /** The input of `generatePlan`: the fields of a plan that are not random, and the generators of the rest. */
 export interface PlanRequest extends Omit<
   Plan,
-  'version' | 'clients' | 'faults' | 'network' | 'clocks' | 'disk'
+  'version' | 'clients' | 'faults' | 'recoveryWait' | 'network' | 'clocks' | 'disk'
 > {
   /** The minimum number of nodes with which the target keeps working, if it declares one. */
   readonly quorum?: number | undefined;
@@ -50,15 +50,17 @@ export function generatePlan(request: PlanRequest): Plan {
   const drawRecord = <T>(arbitrary: Arbitrary<T>, label: string): T => ({
     ...draw(arbitrary, randomFor(seed, label)),
   });
+  const faults = settings.faults
+    .flatMap((kind) => drawFaults(request, kind))
+    .sort((a, b) => a.atMs - b.atMs || (a.id < b.id ? -1 : 1));
   return {
     version: 1,
     ...fixed,
     network: drawRecord(networkPlan, 'network'),
     clocks: Object.fromEntries(nodes.map((node) => [node, drawRecord(clock, `clock/${node}`)])),
     disk: drawRecord(diskPlan, 'disk'),
-    faults: settings.faults
-      .flatMap((kind) => drawFaults(request, kind))
-      .sort((a, b) => a.atMs - b.atMs || (a.id < b.id ? -1 : 1)),
+    faults,
+    ...drawRecoveryWait(request, faults),
     clients: Array.from({ length: settings.concurrency }, (_, client) => drawClient(request, client)),
   };
 }
@@ -171,6 +173,23 @@ function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
 function drawMinority({ seed, nodes }: PlanRequest): readonly string[] {
   const size = Math.max(1, Math.floor((nodes.length - 1) / 2));
   return draw(fc.subarray([...nodes], { minLength: size, maxLength: size }), randomFor(seed, 'minority'));
+}
+
+/** A fault waits for at most a third of the time limit, so that a system that stays down gets several, and this long. */
+const MAX_RECOVERY_WAIT_MS = 30_000;
+
+/** Selects the faults that wait for recovery. */
+function drawRecoveryWait(
+  { seed, settings: { faultOverlap = 1 }, timeLimitMs, known }: PlanRequest,
+  faults: readonly PlannedFault[],
+): Pick<Plan, 'recoveryWait'> {
+  if (faultOverlap >= 1) return {};
+  const waiting = faults.filter(({ id, kind }) => {
+    const { atEnd, isRemedy } = known.fault(kind);
+    return !atEnd && !isRemedy && stream(seed, `plan/overlap/${id}`).unit() >= faultOverlap;
+  });
+  const maxMs = Math.min(MAX_RECOVERY_WAIT_MS, Math.round(timeLimitMs / 3));
+  return waiting.length === 0 ? {} : { recoveryWait: { faults: waiting.map(({ id }) => id), maxMs } };
 }
 
 /** A probability that is zero half of the time, and otherwise up to 3%. */

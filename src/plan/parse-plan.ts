@@ -89,6 +89,7 @@ const schema = z.strictObject({
     faultDurationMs: ms,
     clockSkewMs: z.number().positive().optional(),
     workloadOptions: z.record(z.string(), anyJson),
+    faultOverlap: probability.optional(),
   }),
   network: z.strictObject({
     minLatencyMs: ms,
@@ -101,6 +102,7 @@ const schema = z.strictObject({
   clocks: z.record(z.string(), z.strictObject({ offsetMs: z.number(), driftPpm: z.number() })),
   disk: z.strictObject({ minSyncMs: ms, maxSyncMs: ms }),
   faults: z.array(fault),
+  recoveryWait: z.strictObject({ faults: z.array(z.string()), maxMs: ms }).optional(),
   clients: z.array(z.strictObject({ user: z.string().optional(), operations: z.array(operation) })),
 });
 

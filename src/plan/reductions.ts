@@ -56,6 +56,8 @@ function passes(context: ReductionContext, maxChunks: number): ReductionPass[] {
       }
     };
   return [
+    // Without waiting, the plan states when each fault starts.
+    (original) => (original.recoveryWait ? [withoutRecoveryWait] : []),
     removeWindows,
     // Options such as a short snapshot interval make a bug appear after fewer operations.
     (original) => context.simplerOptions(original).map((_, index) => simplifyOptions(context, index)),
@@ -77,6 +79,8 @@ function passes(context: ReductionContext, maxChunks: number): ReductionPass[] {
     (original) => removeNodes(original, context),
   ];
 }
+
+const withoutRecoveryWait: Edit = ({ recoveryWait, ...plan }) => recoveryWait && plan;
 
 function simplifyOptions({ simplerOptions }: ReductionContext, index: number): Edit {
   return (plan) => {

@@ -20,7 +20,7 @@ import { faultKindsOf } from '../plan/edit-plan.js';
 import { generatePlan } from '../plan/generate-plan.js';
 import { type Catalog, modulesOf } from './catalog.js';
 import { customCheckersOf } from './claims.js';
-import { type RunSettings, SettingsError } from './settings.js';
+import { DEFAULT_FAULT_OVERLAP, type RunSettings, SettingsError } from './settings.js';
 import { requireFaults } from './supported-faults.js';
 import { scaleReplicaTimeouts } from './timeouts.js';
 import { requireTrusted } from './trust.js';
@@ -36,6 +36,7 @@ const MAX_QUIESCENCE_MS = 60_000;
 export function drawPlan(settings: RunSettings, catalog: Catalog): Plan {
   const { seed, bugs, timeLimitMs, operationTimeoutMs, minEvidence } = settings;
   const { rate, concurrency, faults: kinds, faultIntervalMs, faultDurationMs } = settings;
+  const { faultOverlap = settings.cluster === 'simulation' ? 1 : DEFAULT_FAULT_OVERLAP } = settings;
   const target = catalog.target(settings.target);
   const workload = catalog.workload(settings.workload);
   validateSettings(settings, target, workload, catalog);
@@ -105,6 +106,7 @@ export function drawPlan(settings: RunSettings, catalog: Catalog): Plan {
       faultDurationMs,
       ...definedFields({ clockSkewMs: settings.clockSkewMs }),
       workloadOptions,
+      ...(faultOverlap < 1 && { faultOverlap }),
     },
     quorum: target.quorumSize?.(options, nodes.length),
     known: catalog,

@@ -6,6 +6,7 @@ import { clusterKinds, DEFAULT_MEMORY_MB, MIN_MEMORY_MB } from '../api/cluster.j
 import { regionNames } from '../api/regions.js';
 import { requirementSchemas } from '../api/verdict.js';
 import { fileNameSchema } from '../base/file-name.js';
+import { formatPercent } from '../base/format.js';
 import { thresholdOptions } from '../check/pipeline/evidence.js';
 import type { Value } from '../history/event.js';
 
@@ -41,6 +42,9 @@ interface Setting {
   /** Describes a default that depends on other settings. */
   readonly defaultHelp?: string;
 }
+
+/** The fraction of faults that do not wait for recovery on a real cluster, where time is scarce. */
+export const DEFAULT_FAULT_OVERLAP = 0.25;
 
 const ms = z.number().nonnegative();
 const names = z.array(z.string()).readonly();
@@ -131,6 +135,13 @@ export const settings = {
     option: '--fault-duration <duration>',
     notation: 'duration',
     help: 'mean duration of a fault',
+  },
+  faultOverlap: {
+    schema: z.number().min(0).max(1).optional(),
+    option: '--fault-overlap <share>',
+    notation: 'share',
+    help: 'fraction of faults that do not wait until the system serves requests again',
+    defaultHelp: `${formatPercent(DEFAULT_FAULT_OVERLAP)}, or 100% in simulation`,
   },
   clockSkewMs: {
     schema: z.number().positive().optional(),

@@ -5,14 +5,18 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Deadline } from '../api/checker.js';
 import type { Plan } from '../api/plan.js';
+import type { Target } from '../api/target.js';
 import type { Verdict } from '../api/verdict.js';
 import { shortPath, writeFileAtomic } from '../base/files.js';
+import { measureImpact } from '../check/system/impact.js';
 import type { TracedMessage } from '../cluster/simulation/message-trace.js';
 import { readHistory } from '../history/formats/jsonl.js';
-import type { History } from '../history/operation.js';
+import type { History, LeaderSample } from '../history/operation.js';
 import type { Catalog } from './catalog.js';
 import { checkRun, checkWithoutModules } from './check-run.js';
+import { firstFinalProcess } from './controller/session.js';
 import { executeRun } from './execute-run.js';
+import { leadersIn } from './leaders.js';
 import { loggedMessages } from './message-log.js';
 import { readNodeLogs, type Span } from './node-logs.js';
 import type { RunRecord, RunReportContext, TracedMoments } from './record.js';
@@ -36,10 +40,22 @@ export async function checkStage(
     return { history, verdict: checkWithoutModules(history, plan, folder.readVerdict(), catalog, deadline) };
   }
   const stalls = folder.readEnvironment()?.stalls;
-  const verdict = checkRun(history, plan, folder.readGroundTruth(), { catalog, stalls, deadline });
+  const checked = checkRun(history, plan, folder.readGroundTruth(), { catalog, stalls, deadline });
+  const impact = measureImpact(
+    history,
+    leadersOf(folder, history, catalog.target(plan.target)),
+    firstFinalProcess(plan),
+  );
+  const verdict = { ...checked, ...(impact && { impact }) };
   const isPartial = verdict.results.some(({ reason }) => reason?.kind === 'timeout');
   if (!isPartial || !existsSync(folder.verdictFile)) folder.writeVerdict(plan, verdict, catalog.targets);
   return { history, verdict };
+}
+
+/** Returns the successive leaders of each shard. Only replicas report them in their logs. */
+function leadersOf(folder: RunFolder, history: History, target: Target): (readonly LeaderSample[])[] {
+  if (history.leaders) return [history.leaders];
+  return target.nodes || history.faults.length === 0 ? [] : leadersIn(readNodeLogs(folder.logs));
 }
 
 /** Assembles the record that reporters receive. */

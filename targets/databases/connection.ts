@@ -78,8 +78,12 @@ export class Connection<Driver> {
     await this.close();
   }
 
-  /** Opens the connection, runs `action`, and closes the connection. */
-  async use<Result>(action: (driver: Driver) => Result | Promise<Result>): Promise<Result> {
+  /** Opens the connection, runs `action`, and closes the connection. The signal closes it early. */
+  async use<Result>(
+    action: (driver: Driver) => Result | Promise<Result>,
+    signal?: AbortSignal,
+  ): Promise<Result> {
+    signal?.addEventListener('abort', () => void this.end().catch(() => {}));
     try {
       return await action(await this.open());
     } finally {

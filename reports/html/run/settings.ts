@@ -8,6 +8,7 @@ import type { RunRecord } from '../../../src/run/record.js';
 import { describePerformance } from '../../model/activity.js';
 import { describeEffect, ineffectiveNotes } from '../../model/fault-effects.js';
 import { describeFault, describeOtherAction, listInjected } from '../../model/faults.js';
+import { impactCells, impactColumns } from '../../model/impact.js';
 import { present } from '../../model/phrases.js';
 import { optionRows, regionRows, simulationRows, workloadRows } from '../../model/settings.js';
 import { faultClass } from '../base/colors.js';
@@ -90,7 +91,9 @@ function environmentRows({
   ]);
 }
 
-function faultsMarkup({ history: { faults, endedAt }, verdict }: RunRecord): Content {
+function faultsMarkup(run: RunRecord): Content {
+  const { verdict } = run;
+  const { faults, endedAt } = run.history;
   const failures = [...verdict.faults.map(describeFaultFailure), ...ineffectiveNotes(verdict)].map((text) =>
     paragraph(text, 'lead'),
   );
@@ -103,7 +106,7 @@ function faultsMarkup({ history: { faults, endedAt }, verdict }: RunRecord): Con
   );
   const rows = faults
     .slice(0, MAX_FAULTS)
-    .map(({ kind, value, from, to, effect }) => [
+    .map(({ id, kind, value, from, to, effect }) => [
       tag('span', { class: 'when' }, times.range(from, to)),
       Number.isFinite(to) ? formatDuration(to - from) : 'never healed',
       [
@@ -111,10 +114,11 @@ function faultsMarkup({ history: { faults, endedAt }, verdict }: RunRecord): Con
         isolated(describeFault(kind, value)),
         effect && tag('div', { class: 'secondary' }, describeEffect(effect)),
       ],
+      ...(verdict.impact ? impactCells(run, id) : []),
     ]);
   const content = [
     paragraph(counts.join(' '), 'lead'),
-    table('Faults', ['Time', 'Duration', 'Fault'], rows, 'faults'),
+    table('Faults', ['Time', 'Duration', 'Fault', ...(verdict.impact ? impactColumns : [])], rows, 'faults'),
     omittedNote(faults.length - MAX_FAULTS),
   ];
   return [

@@ -20,6 +20,7 @@ import {
   titleOf,
   violatesClaim,
 } from '../../model/guarantees.js';
+import { describeDelays, describeImpact, describeImpactByKind, impactNotes } from '../../model/impact.js';
 import { formatMs, present } from '../../model/phrases.js';
 import { describeRun } from '../../model/settings.js';
 import { describeUnclaimed, headline, toneOfVerdict } from '../../model/verdict.js';
@@ -57,7 +58,7 @@ export function verdictSection(run: RunRecord): Markup {
     describeContext(run),
     headline(run),
     notes?.map((note) => paragraph(showText(note, MAX_NOTE_LENGTH))),
-    list('ul', 'reasons', availabilityWarning(run)?.details ?? []),
+    list('ul', 'reasons', [...(availabilityWarning(run)?.details ?? []), ...impactNotes(run)]),
     paragraph(describeIsolation(verdict)),
     violationsMarkup(verdict) || reasonsList(verdict),
     replay !== undefined && copyableCommand('Reproduce', 'replay', replay),
@@ -128,6 +129,11 @@ export function evidenceSection(run: RunRecord): Markup {
     'Effects of faults': verdict.faults
       .filter(({ effective }) => effective !== undefined)
       .map((fault) => `${showText(fault.kind, 30)}: ${describeKindEffect(fault)}`),
+    'Impact of faults': present([
+      describeImpact(verdict.impact, 'all faults'),
+      ...describeImpactByKind(verdict.impact),
+      describeDelays(run.history.faultDelays),
+    ]),
     Activity: describeActivity(verdict.evidence),
     'Cases checked': casesChecked(verdict),
     'Probes hit': Object.entries(hits)

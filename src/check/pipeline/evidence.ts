@@ -4,8 +4,8 @@
 //
 // - Activity: enough planned operations were executed, enough of them succeeded, every kind of operation succeeded at
 //   least once, and the workload did not end in a long outage.
-// - Recovery: after all faults had healed, the final reads completed on every node, and every kind of operation was
-//   served again. There was no long outage without a fault.
+// - Recovery: after all faults had healed, the final reads completed on every node (or on the leader, if followers
+//   always refuse them), and every kind of operation was served again. There was no long outage without a fault.
 // - Faults that had an effect, as described in fault-evidence.ts.
 //
 // A shortfall turns a pass into unknown, but never hides a failure. Campaigns sum the activity of their seeds, because
@@ -22,8 +22,15 @@ import {
 import { showText } from '../../base/escape.js';
 import { formatCount, formatDuration, formatPercent, pluralize } from '../../base/format.js';
 import { corruptedNodes } from '../../history/corrupted-nodes.js';
-import { type History, kindOf, type Operation, showsProgress } from '../../history/operation.js';
+import {
+  type History,
+  kindOf,
+  type Operation,
+  plannedNodeOf,
+  showsProgress,
+} from '../../history/operation.js';
 import { isWorkloadOperation } from '../system/availability.js';
+import { refusedByFollowers } from '../system/followers.js';
 import { effectiveFaults, ineffectiveFaults, overlapWith } from './fault-evidence.js';
 
 /** The thresholds for runs and plans that set none. */
@@ -122,29 +129,31 @@ function measureEvidence(history: History, expected?: PlanExpectations): RunEvid
       if (isDuringFault(invokedAt, completedAt)) duringFaults++;
     } else if (!showsProgress(operation)) kind.unserved++;
   }
+  const refused = refusedByFollowers(operations.filter(isWorkloadOperation), history).size;
   return {
     ...(expected && { planned: Math.max(expected.operations, executed) }),
     executed,
     succeeded,
     kinds: [...kinds.values()],
     ...(faults.length > 0 && { duringFaults }),
+    ...(refused > 0 && { refusedByFollowers: refused }),
     workloadMs: Math.round((lastInvocation - start) / 1e6),
     finalOutageMs: Math.round(Math.max(0, lastInvocation - lastSuccess) / 1e6),
-    finalReads: finalReadsIn(operations, corrupted),
+    finalReads: finalReadsIn(history, corrupted),
     ...(recoveryProbes && { recoveryProbes: recoveryProbes.filter(({ node = '' }) => !corrupted.has(node)) }),
   };
 }
 
-function finalReadsIn(
-  operations: readonly Operation[],
-  corrupted: ReadonlySet<string>,
-): RunEvidence['finalReads'] {
+function finalReadsIn(history: History, corrupted: ReadonlySet<string>): RunEvidence['finalReads'] {
+  const attempts = history.operations.filter(({ final }) => final);
+  const refused = refusedByFollowers(attempts, history);
   const reads = new Map<string, Operation>();
-  for (const operation of operations) {
-    if (!operation.final) continue;
-    const name = JSON.stringify([operation.node, operation.f, operation.key ?? operation.input]);
-    if (!reads.has(name) || showsProgress(operation)) reads.set(name, operation);
+  for (const operation of attempts) {
+    const name = JSON.stringify([plannedNodeOf(operation), operation.f, operation.key ?? operation.input]);
+    const earlier = reads.get(name);
+    if (!earlier || !showsProgress(earlier)) reads.set(name, operation);
   }
+  for (const [name, read] of reads) if (refused.has(read)) reads.delete(name);
   // Corrupted nodes may stay down, but without any other node there is no final state to check.
   if ([...reads.values()].some(({ node = '' }) => !corrupted.has(node))) {
     for (const [name, read] of reads)

@@ -88,6 +88,9 @@ const evidence = z.object({
   succeeded: count,
   kinds: z.array(z.object({ f: z.string(), executed: count, succeeded: count, unserved: count })),
   duringFaults: count.optional().describe('Operations that succeeded during a fault.'),
+  refusedByFollowers: count
+    .optional()
+    .describe('Operations that were refused because only the leader serves them.'),
   workloadMs: ms,
   finalOutageMs: ms.describe('Time from the last success to the last invocation of the workload.'),
   finalReads: z.object({ attempted: count, completed: count, failedOn: z.array(z.string()) }),
@@ -117,6 +120,26 @@ const fault = z.object({
   failed: z.object({ count, why: z.string() }).optional().describe('Failed attempts and the first error.'),
 });
 
+const leaderChanges = count.optional().describe('Absent if the leader is unknown.');
+
+const impact = z.object({
+  outages: count.describe('Periods in which no write succeeded, although clients tried most nodes.'),
+  unavailableMs: ms,
+  leaderChanges,
+  faults: z.array(
+    z.object({
+      id: z.string(),
+      kind: z.string(),
+      duringOutage: z.boolean().describe('The system was already unavailable when the fault started.'),
+      unavailableMs: ms,
+      recoveryMs: ms
+        .optional()
+        .describe('From healing to the end of the outage. Absent if the workload ended first.'),
+      leaderChanges,
+    }),
+  ),
+});
+
 const dataType = z.object({ name, title: z.string() });
 const sourcePositions = z.record(z.string(), z.object({ line: count, index: z.number().optional() }));
 const suspension = z.object({ fault: z.string(), guarantees: z.array(guarantee), because: z.string() });
@@ -140,6 +163,7 @@ export const verdictSchema = z
     operations: z.object({ ok: count, fail: count, info: count }),
     evidence: evidence.optional().describe('The activity and recovery on which a pass is based.'),
     faults: z.array(fault),
+    impact: impact.optional().describe('What the faults achieved.'),
   })
   .meta({ title: 'splitbrain verdict' });
 

@@ -17,9 +17,11 @@ import {
   INSPECT,
   isServed,
   type Operation,
+  plannedNodeOf,
   unconditionalOperations,
 } from '../../history/operation.js';
 import { Witness } from '../core/witness.js';
+import { refusedByFollowers } from './followers.js';
 
 declare module '../../api/anomaly.js' {
   interface AnomalyFacts {
@@ -110,8 +112,12 @@ export const liveness = defineChecker({
       requests: operations.filter(({ invokedAt }) => invokedAt >= healedAt + RECOVERY_NS),
       end: endedAt,
     });
+    const withoutFollowers = (requests: readonly Operation[]): Operation[] => {
+      const refused = refusedByFollowers(requests, history);
+      return requests.filter((operation) => !refused.has(operation));
+    };
     return {
-      anomalies: periods.flatMap(({ requests, end }) => stuckOperations(requests, end)),
+      anomalies: periods.flatMap(({ requests, end }) => stuckOperations(withoutFollowers(requests), end)),
       checked: periods.reduce((sum, { requests }) => sum + requests.length, 0),
     };
   },
@@ -153,8 +159,8 @@ function stuckOperations(requests: readonly Operation[], end: number): Anomaly[]
   const finished: Wait[] = [];
   const open = new Map<string, Wait>();
   for (const operation of requests) {
-    const { node, key, type, f } = operation;
-    const name = formatJson([node, key]);
+    const { key, type, f } = operation;
+    const name = formatJson([plannedNodeOf(operation), key]);
     const wait = open.get(name) ?? { first: operation, attempts: 0, until: -Infinity };
     if (type === 'ok' || (type === 'fail' && !unconditionalOperations.has(f))) {
       finished.push({ ...wait, attempts: Math.max(1, wait.attempts), until: operation.completedAt });

@@ -12,6 +12,7 @@ import { NEMESIS, NOT_JOINED, PROTOCOL_VIOLATION, REPLICA_CRASH, type Value } fr
 import type { FaultEffect } from '../../history/fault-effect.js';
 import { withValue } from '../../nemesis/verification/observer.js';
 import { type UnhealedFault, Verifier } from '../../nemesis/verification/verifier.js';
+import { onTime } from './fault-scheduler.js';
 import type { PlanClock } from './plan-clock.js';
 import type { Recorder, Transport } from './session.js';
 
@@ -70,9 +71,9 @@ export class Nemesis {
   }
 
   /** Schedules all faults, relative to the current time. */
-  start(faults: readonly PlannedFault[], injected: Injected): void {
+  start(faults: readonly PlannedFault[], injected: Injected, schedule = onTime(this.#clock)): void {
     this.#unhealed = faults.length;
-    for (const fault of faults) this.#clock.after(fault.atMs, () => this.#inject(fault, injected));
+    schedule(faults, { inject: (fault) => this.#inject(fault, injected), skip: () => this.#finishFault() });
   }
 
   /** Calls back once every fault has been injected and healed. */

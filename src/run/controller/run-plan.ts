@@ -3,8 +3,8 @@
 //
 // Invariant: it uses only callbacks and the cluster's clock, never real timers, so a simulated run is deterministic.
 //
-// Reading order: this file; session.ts (clients); nemesis.ts and plan-clock.ts; final-phase.ts; recovery-prober.ts;
-// simulate.ts, which runs all of it in memory.
+// Reading order: this file; session.ts (clients); nemesis.ts, fault-scheduler.ts and plan-clock.ts; final-phase.ts;
+// recovery-prober.ts; simulate.ts, which runs all of it in memory.
 
 import type { Client, Completion } from '../../api/client.js';
 import type { Cluster } from '../../api/cluster.js';
@@ -13,6 +13,7 @@ import { defaultFinalRounds, type Plan, type PlannedFault, type PlannedOperation
 import type { Target } from '../../api/target.js';
 import { type HistoryEvent, isList, LEADER_CHANGE, NEMESIS, QUORUM_READERS } from '../../history/event.js';
 import { builtInFaults } from '../../nemesis/registry.js';
+import { FaultScheduler } from './fault-scheduler.js';
 import { type PolledTarget, runFinalPhase } from './final-phase.js';
 import { Nemesis } from './nemesis.js';
 import { PlanClock } from './plan-clock.js';
@@ -55,10 +56,12 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
     () => cluster.now() - startedAt,
     (event) => {
       prober.observe(event);
+      scheduler.observe(event);
       onEvent(event);
     },
   );
   const clock = new PlanClock(cluster, plan.lockstep ?? false);
+  const scheduler: FaultScheduler = new FaultScheduler(plan, clock, recorder);
   const nemesis = new Nemesis(cluster, clock, recorder, faults);
   cluster.onCrash((node, why) => nemesis.crashed(node, why));
   cluster.onProtocolViolation?.((node, what) => nemesis.violatedProtocol(node, what));
@@ -82,7 +85,11 @@ export async function runPlan(options: RunPlanOptions): Promise<void> {
           value: { leader: leader ?? null },
         }),
       );
-      nemesis.start(plan.faults, (fault, heal) => readFromQuorum(plan, clock, openSession, fault, heal));
+      nemesis.start(
+        plan.faults,
+        (fault, heal) => readFromQuorum(plan, clock, openSession, fault, heal),
+        scheduler.schedule,
+      );
       driveClients(plan, clock, openSession, () => {
         phase = 'healing';
         prober.stopWatching();

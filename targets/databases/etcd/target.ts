@@ -4,6 +4,7 @@
 import {
   type Claim,
   defineTarget,
+  type FindLeader,
   type MemberCommands,
   type NodeAddress,
   server,
@@ -56,6 +57,12 @@ const RECONFIGURATION_TIMEOUT_MS = 5_000;
 const canRead = (node: ServerContext, serializable: boolean): Promise<boolean> =>
   range(node, '', serializable, AbortSignal.timeout(HEALTH_CHECK_TIMEOUT_MS)).then(() => true);
 
+const isLeader: FindLeader<ServerContext> = async (node, { signal }) => {
+  type Status = { header: { member_id: string }; leader?: string };
+  const { header, leader } = await call<Status>(node, 'maintenance/status', {}, signal);
+  return leader === header.member_id;
+};
+
 const peerUrl = ({ host, ports }: NodeAddress): string => `http://${host}:${ports['peer']}`;
 const advertisedPeerUrl = (node: ServerContext): string =>
   peerUrl(node.nodes[nodeIndex(node)] as NodeAddress);
@@ -107,6 +114,7 @@ export const etcd = defineTarget({
     // Without a quorum, a member serves only serializable reads.
     ready: (node) => canRead(node, true),
     joined: (node) => canRead(node, false),
+    leader: isLeader,
     members,
   }),
   client: openClient,

@@ -41,6 +41,9 @@ async function hasJoined(driver: MongoClient, { id, nodes }: ServerContext): Pro
   return true;
 }
 
+const isPrimary = async (driver: MongoClient): Promise<boolean> =>
+  (await driver.db().command({ hello: 1 }))['isWritablePrimary'] === true;
+
 /** A MongoDB replica set from conda-forge. */
 export const mongodb = defineTarget<MongoOptions>({
   name: 'mongodb',
@@ -59,6 +62,7 @@ export const mongodb = defineTarget<MongoOptions>({
       ...['--wiredTigerCacheSizeGB', '0.25', '--setParameter', 'diagnosticDataCollectionEnabled=false'],
     ],
     joined: (node) => connect(node).use((driver) => hasJoined(driver, node)),
+    leader: (node, { signal }) => connect(node).use(isPrimary, signal),
     startTimeoutMs: 120_000,
     joinTimeoutMs: 120_000,
     driver: 'mongodb',

@@ -146,6 +146,8 @@ export const patroni = defineTarget({
       ];
     },
     joined: hasJoined,
+    leader: async ({ host, ports }, { signal }) =>
+      (await fetch(`http://${host}:${ports['patroni']}/primary`, { method: 'HEAD', signal })).ok,
     // Replicas do not start until there is a leader.
     startTimeoutMs: 120_000,
     // etcd takes up to 30 seconds to recover from a long partition.

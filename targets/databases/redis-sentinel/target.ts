@@ -82,6 +82,7 @@ export const redisSentinel = defineTarget({
       ...nodes.map(({ id, ports }) => [id, ports['server'], ports['sentinel']].join()),
     ],
     joined: hasJoined,
+    leader: (node, { signal }) => connectSentinel(node).use(masterOf, signal),
     driver: '@redis/client',
   }),
   client: openClient,

@@ -1,4 +1,14 @@
-import { type Claim, defineTarget, server, type ServerContext, whereCheckable, z } from 'splitbrain';
+import { createConnection } from 'node:net';
+import { text } from 'node:stream/consumers';
+import {
+  type Claim,
+  defineTarget,
+  type FindLeader,
+  server,
+  type ServerContext,
+  whereCheckable,
+  z,
+} from 'splitbrain';
 import { withImplied } from 'splitbrain/checkers';
 import { withTimeout } from '../connection.js';
 import { claim, dockerImage, nodeIndex } from '../database.js';
@@ -42,6 +52,13 @@ async function hasJoined(node: ServerContext): Promise<boolean> {
   return true;
 }
 
+/** Sends `srvr`, the only four-letter command that is enabled by default. */
+const isLeader: FindLeader<ServerContext> = async ({ host, port }, { signal }) => {
+  const socket = createConnection({ host, port, signal });
+  socket.write('srvr');
+  return /^Mode: (leader|standalone)$/m.test(await text(socket));
+};
+
 /** A ZooKeeper ensemble from Debian. */
 export const zookeeper = defineTarget({
   name: 'zookeeper',
@@ -58,6 +75,7 @@ export const zookeeper = defineTarget({
       ...nodes.map(({ host }) => host),
     ],
     joined: hasJoined,
+    leader: isLeader,
   }),
   client: openClient,
 });
