@@ -60,7 +60,8 @@ export class ClockObserver implements Observer {
   #read(node: string, clock: SkewedClock): Measured<void> {
     const { active, monitor, nowMs } = this.#context;
     const { setting, setAtMs } = clock;
-    const expectedMs = setting.offsetMs + (setting.driftPpm * (nowMs() - setAtMs)) / 1e6;
+    const expectedNow = (): number => setting.offsetMs + (setting.driftPpm * (nowMs() - setAtMs)) / 1e6;
+    const expectedMs = expectedNow();
     if (
       Math.abs(expectedMs) < RESOLUTION_MS ||
       1.1 * Math.abs(clock.confirmedMs ?? 0) >= Math.abs(expectedMs)
@@ -70,7 +71,10 @@ export class ClockObserver implements Observer {
       if (skewMs === undefined && active.intended(node) === 'down') clock.wasDown = true;
       if (skewMs === undefined || clock.setting !== setting) return;
       const rounded = Math.round(skewMs * 10) / 10 || 0;
-      if (Math.abs(skewMs - expectedMs) <= Math.abs(expectedMs) / 2) clock.confirmedMs = rounded;
+      // A drifting clock kept drifting until the node read it, which was at some point before now.
+      const bounds = [expectedMs, expectedNow()];
+      const nearestMs = Math.min(Math.max(skewMs, Math.min(...bounds)), Math.max(...bounds));
+      if (Math.abs(skewMs - nearestMs) <= Math.abs(nearestMs) / 2) clock.confirmedMs = rounded;
       else clock.wrongMs = rounded;
     });
   }
