@@ -12,7 +12,14 @@ guardOutput(process.stderr);
 
 // By default Node would exit with 1, which here means FAIL.
 process.on('uncaughtException', (error) => {
-  void reportError(error).then((exitCode) => process.exit(exitCode));
+  reportError(error).then(
+    (exitCode) => process.exit(exitCode),
+    () => {
+      // Reporting loads code, which fails if the installation was replaced. A rejection would end up here again.
+      process.stderr.write(`error: ${String(error)}\n`);
+      process.exit(ExitCode.crash);
+    },
+  );
 });
 
 // A reader such as `head` may close the pipe early, and a closed terminal raises EIO. The work continues regardless,

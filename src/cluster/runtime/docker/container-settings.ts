@@ -10,6 +10,9 @@ const DISK_DIR = `${SHARED_DIR}/disk`;
 /** The data directory, unless the image has its own. */
 export const DEFAULT_DATA_DIR = `${DISK_DIR}/data`;
 
+/** Podman sends this even to remove a container by force, and would wait ten seconds for SIGTERM to work. */
+const STOP_SIGNAL = 'SIGKILL';
+
 const HOLDER_CAPABILITIES = [
   // To filter packets, and to check that clients can reach the server's port.
   ...['NET_ADMIN', 'NET_BIND_SERVICE'],
@@ -68,6 +71,7 @@ export function holderSettings(spec: ContainerSpec): ContainerCreateOptions {
     Hostname: id,
     Image: holderImage,
     Cmd: ['node', '--eval', BOOTSTRAP],
+    StopSignal: STOP_SIGNAL,
     Labels: { ...labels, [NODE_LABEL]: id, [ROLE_LABEL]: 'holder' },
     // The agent's standard input closes as soon as the controller disconnects.
     OpenStdin: true,
@@ -98,6 +102,7 @@ export function serverSettings(spec: ContainerSpec, holderId: string): Container
     name,
     Image: image,
     Entrypoint: [...LAUNCHER],
+    StopSignal: STOP_SIGNAL,
     ...(user !== undefined && { User: user }),
     Labels: { ...labels, [NODE_LABEL]: id, [ROLE_LABEL]: 'server' },
     // A health check would keep running while the node is supposed to be down.

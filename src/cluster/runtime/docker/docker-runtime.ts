@@ -18,7 +18,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { type Capability, DEFAULT_MEMORY_MB, type KeptCluster } from '../../../api/cluster.js';
-import { createQueue, whenAllSettled } from '../../../base/timeout.js';
+import { whenAllSettled } from '../../../base/timeout.js';
 import { FilteredNetwork } from '../../network/packet-filter.js';
 import type { ClusterContext, Deployment, Program, Runtime } from '../../real/runtime.js';
 import { packAgent } from './code-archive.js';
@@ -83,8 +83,6 @@ export class DockerRuntime implements Runtime {
         (need) => need === 'power' || need === 'fsync' || (need === 'diskFull' && !diskMb),
       ),
       skewsClock: needs.includes('clock'),
-      // If containers join a network concurrently, Docker before 28 can miscount them and then never remove it.
-      attaching: createQueue(),
     };
     this.#containers = new Map(
       context.nodes.map((id, index) => {

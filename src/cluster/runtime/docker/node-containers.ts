@@ -35,8 +35,6 @@ export interface NodeSpec extends ContainerSpec {
   /** The entrypoint, command and other defaults of the server's image. */
   readonly imageConfig: Partial<ImageInspectInfo['Config']> & { readonly StopSignal?: string };
   readonly skewsClock: boolean;
-  /** Runs the start of a holder, which attaches it to the network. */
-  readonly attaching: (start: () => Promise<unknown>) => Promise<unknown>;
 }
 
 /** Fills in what a command leaves to the image, and translates the paths of this machine. */
@@ -107,7 +105,7 @@ export class NodeContainers {
   }
 
   async #startHolder(holder: Container, signal: AbortSignal): Promise<AgentChannel> {
-    const { id, engine, code, attaching } = this.#spec;
+    const { id, engine, code } = this.#spec;
     const greeted = new AbortController();
     const hello = once(greeted.signal, 'abort');
     const agent = (this.#agent = await AgentChannel.open(id, engine, holder.id, {
@@ -122,7 +120,7 @@ export class NodeContainers {
         this.#node?.onExit({ wasSpawned: true, code: null, description: 'exited with its container' });
       },
     }));
-    await attaching(() => (signal.aborted ? Promise.resolve() : holder.start()));
+    await holder.start();
     agent.boot(code);
     await this.#withinStartTime(hello, signal);
     return agent;
