@@ -2,6 +2,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { MixedOrder } from './test/mixed-order.js';
+import { isNightly } from './test/nightly.js';
 
 import tsconfig from './tsconfig.json' with { type: 'json' };
 
@@ -45,12 +46,17 @@ export default defineConfig({
   },
   test: {
     // These timeouts only catch hangs. They are generous because a loaded machine can be several times slower.
-    testTimeout: 120_000,
+    testTimeout: isNightly ? 1_200_000 : 120_000,
     hookTimeout: 300_000,
     pool: 'forks',
     // NO_COLOR keeps commands from printing colors when CI is set. XDG_STATE_HOME keeps records of unhealed faults
-    // out of the user's home directory.
-    env: { NO_COLOR: '1', XDG_STATE_HOME: join(tmpdir(), `splitbrain-test-state-${process.pid}`) },
+    // out of the user's home directory. No test needs NODE_EXTRA_CA_CERTS, which triples the time that Node takes to
+    // start.
+    env: {
+      NO_COLOR: '1',
+      XDG_STATE_HOME: join(tmpdir(), `splitbrain-test-state-${process.pid}`),
+      NODE_EXTRA_CA_CERTS: '',
+    },
     // One more than the number of cores, because some tests mostly wait.
     maxWorkers: availableParallelism() + 1,
     sequence: { sequencer: MixedOrder },

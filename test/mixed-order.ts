@@ -4,10 +4,27 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const waits =
   /\/test\/(?:cluster\/(?!simulation)|experiments\/docker|cli\/torture-clusters|examples\/(?:existing|servers|ssh-containers)|targets\/databases)/;
 
-/** Interleaves I/O-bound test files with CPU-bound ones, to keep all cores busy. */
+/**
+ * Test files that take about a minute or more, or may have to build an image. In a fresh clone, Vitest estimates a
+ * file's duration from its size, and would start most of these last.
+ */
+const long =
+  /\/test\/(?:cli\/(?:documentation|torture)|experiments\/docker|examples\/(?:lost-broadcast|servers|ssh-containers|your-own-system)|targets\/databases\/.*\/documented)/;
+
+/** The share of the other files among which the long ones start. */
+const EARLY_SHARE = 0.7;
+
+/** Interleaves I/O-bound test files with CPU-bound ones to keep all cores busy, and starts no long file near the end. */
 export class MixedOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return mixed(await super.sort(files), ({ moduleId }) => waits.test(moduleId));
+    const sorted = await super.sort(files);
+    const isLong = ({ moduleId }: TestSpecification): boolean => long.test(moduleId);
+    const others = mixed(
+      sorted.filter((file) => !isLong(file)),
+      ({ moduleId }) => waits.test(moduleId),
+    );
+    const late = others.splice(Math.ceil(others.length * EARLY_SHARE));
+    return [...mixed([...sorted.filter(isLong), ...others], isLong), ...late];
   }
 }
 

@@ -92,14 +92,18 @@ jobs:
           name: docker-${{ matrix.target }}
           path: store
 
-  databases:
+  # Every test, with full sweeps instead of samples, and with all commands on the pages of the databases.
+  tests:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        project: [pure, large, real time, long real time]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with: { node-version: '22', cache: npm }
       - run: node scripts/setup.js
-      # These tests are more thorough in nightly runs.
-      - run: npx vitest run test/targets/databases test/checkers/planted-anomalies test/targets/shrunk-plans
+      - run: npx vitest run --project "${{ matrix.project }}"
         env: { SPLITBRAIN_NIGHTLY: 1 }

@@ -25,9 +25,13 @@ import {
   keepsReadYourWrites,
   losesNoWrite,
 } from './reference/weaker-guarantees.js';
+import { isNightly } from '../nightly.js';
 
 /** Number of random histories; `RUNS=50000` for a thorough run. */
-const RUNS = Number(process.env['RUNS'] ?? 4000);
+const RUNS = Number(process.env['RUNS'] ?? (isNightly ? 4000 : 1200));
+
+/** A small sample is fixed, because by chance it could have too few histories of one kind. */
+const parameters = { numRuns: RUNS, ...(RUNS < 4000 && { seed: 1 }) };
 
 const oneKey: Shape = {
   keys: ['x'],
@@ -112,7 +116,7 @@ function compareOn(
         expect(holds(guarantee, history)).toBe(expected);
       }
     }),
-    { numRuns: RUNS },
+    parameters,
   );
   expect(Math.min(count.satisfied, count.violated)).toBeGreaterThan(RUNS / 100);
 }
@@ -197,7 +201,7 @@ describe('checkers agree with a brute-force search of the definitions', () => {
         if (reported) count.reported++;
         if (reported) expect(expected).toBe(false);
       }),
-      { numRuns: RUNS },
+      parameters,
     );
     expect(count.violated).toBeGreaterThan(RUNS / 100);
     expect(count.reported / count.violated).toBeGreaterThan(0.8);
@@ -238,7 +242,7 @@ describe('implied guarantees', () => {
           expect(holds(guarantee, history), guarantee).toBe(true);
         }
       }),
-      { numRuns: RUNS, maxSkipsPerRun: 1000 },
+      { ...parameters, maxSkipsPerRun: 1000 },
     );
   });
 });

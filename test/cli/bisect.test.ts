@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { bin, splitbrain } from './splitbrain.js';
+import { losingCampaign } from './losing-campaign.js';
 
 let cwd: string;
 
@@ -23,24 +24,10 @@ function git(...args: readonly string[]): string {
 }
 
 test('git bisect finds the commit that introduced a bug, skipping an untestable one', async () => {
-  const args = [
-    'torture',
-    '--bug',
-    'amnesia',
-    '--seeds',
-    '20',
-    '--seed',
-    'a',
-    '--time-limit',
-    '1500ms',
-    '--no-swarm',
-    '--faults',
-    'kill',
-  ];
-  await splitbrain([...args, '--workload', 'session', '--shrink-budget', '5s'], { cwd });
+  await splitbrain(losingCampaign, { cwd });
   const [campaign = ''] = readdirSync(join(cwd, 'store/campaigns'));
   const failures = join(cwd, 'store/campaigns', campaign, 'failures');
-  const name = readdirSync(failures).find((entry) => entry.endsWith('lost-write')) ?? '';
+  const name = readdirSync(failures).find((entry) => entry.endsWith('lost-element')) ?? '';
   await splitbrain(['corpus', 'add', join(failures, name), '--name', 'lost', '--seeds', '10'], { cwd });
   const plan = readFileSync(join(cwd, 'corpus', 'lost.json'), 'utf8');
   expect(plan).toContain('"amnesia"');

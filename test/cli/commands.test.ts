@@ -1,24 +1,17 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { LatticePart } from '../../src/check/pipeline/breakdown.js';
 import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { type Ended, type SpawnOptions, splitbrain as run } from './splitbrain.js';
+import { runInProcess, useEmptyDirectory } from './run-in-process.js';
 
-let cwd: string;
+useEmptyDirectory();
 
-beforeEach(() => {
-  cwd = mkdtempSync(join(tmpdir(), 'splitbrain-cli-'));
-});
-
-afterEach(() => {
-  rmSync(cwd, { recursive: true, force: true });
-});
-
+/** Runs a command in its own process. Tests that do not depend on one use `runInProcess`, which is faster. */
 const splitbrain = (args: readonly string[], during?: SpawnOptions['during']): Promise<Ended> =>
-  run(args, { cwd, ...(during && { during }) });
+  run(args, { cwd: process.cwd(), ...(during && { during }) });
 
 const short = ['--time-limit', '2s', '--seed', '7', '--workload', 'session'];
 
@@ -28,7 +21,7 @@ describe('the basic workflow', () => {
     expect(first.code, first.err).toBe(0);
     expect(first.out).toMatch(/PASS/);
     expect(first.out).toContain('npx splitbrain test');
-    const folder = join(cwd, 'store', 'latest');
+    const folder = join('store', 'latest');
     for (const file of [
       'plan.json',
       'history.jsonl',
@@ -54,11 +47,11 @@ describe('the basic workflow', () => {
     const run = await splitbrain(['replay', '--no-check', 'plan.json']);
     expect(run.code, run.err).toBe(0);
     expect(run.out).toContain('history.jsonl');
-    expect(existsSync(join(cwd, 'store/latest/verdict.json'))).toBe(false);
+    expect(existsSync('store/latest/verdict.json')).toBe(false);
     expect((await splitbrain(['check', 'store/latest'])).code).toBe(0);
     const report = await splitbrain(['report', 'store/latest']);
     expect(report.code).toBe(0);
-    expect(existsSync(join(cwd, report.out.trim()))).toBe(true);
+    expect(existsSync(report.out.trim())).toBe(true);
   });
 
   test('a violated claim exits with 1 and prints the evidence', async () => {
@@ -104,8 +97,8 @@ describe('check', () => {
     line({ process: 0, type: 'ok', f: 'read', key: 'x', value, time: time + 1 });
 
   const check = (text: string, ...more: string[]) => {
-    writeFileSync(join(cwd, 'history.jsonl'), text);
-    return splitbrain(['check', 'history.jsonl', ...more]);
+    writeFileSync('history.jsonl', text);
+    return runInProcess(['check', 'history.jsonl', ...more]);
   };
 
   test('accepts a history that satisfies the guarantees', async () => {
@@ -187,33 +180,43 @@ describe('usage errors print a clear message and exit with 254', () => {
     [['frobnicate'], /unknown command/],
     [['list', 'everything'], /targets, workloads, faults, guarantees, models, formats, bugs/],
   ])('%j', async (args, message) => {
-    const { code, err } = await splitbrain(args);
+    const { code, err } = await runInProcess(args);
     expect(err).toMatch(message);
     expect(code).toBe(254);
     expect(err).not.toMatch(/\n\s+at /);
   });
+
+  test.each([[['frobnicate']], [['replay', 'nowhere']]])(
+    '%j does so in its own process too',
+    async (args) => {
+      const { code, err } = await splitbrain(args);
+      expect(err).toMatch(/^error: .*(?:frobnicate|nowhere)/);
+      expect(code).toBe(254);
+      expect(err).not.toMatch(/\n\s+at /);
+    },
+  );
 });
 
 describe('list and help', () => {
   test.each(['targets', 'workloads', 'faults', 'guarantees', 'models', 'formats', 'bugs'])(
     'list %s',
     async (what) => {
-      const { code, out } = await splitbrain(['list', what]);
+      const { code, out } = await runInProcess(['list', what]);
       expect(code).toBe(0);
       expect(out.split('\n').length).toBeGreaterThan(3);
     },
   );
 
   test('list shows a named target or workload in detail', async () => {
-    const all = await splitbrain(['list', 'targets']);
+    const all = await runInProcess(['list', 'targets']);
     expect(all.out.split('\n').length).toBeLessThan(25);
-    const detail = await splitbrain(['list', 'targets', 'leaderless']);
+    const detail = await runInProcess(['list', 'targets', 'leaderless']);
     expect(detail.out).toMatch(/^leaderless .*\n +options \(-o[^]*\n +w +.*replicas .*default 0/);
     expect(detail.out).not.toContain('single-leader');
-    const two = await splitbrain(['list', 'workloads', 'session', 'echo']);
+    const two = await runInProcess(['list', 'workloads', 'session', 'echo']);
     expect(two.out).toMatch(/^session .*\n +options \(-O[^]*snapshots[^]*\n\necho /);
-    expect(await splitbrain(['list', 'targets', 'none'])).toMatchObject({ code: 254, out: '' });
-    expect(await splitbrain(['list', 'faults', 'kill'])).toMatchObject({ code: 254, out: '' });
+    expect(await runInProcess(['list', 'targets', 'none'])).toMatchObject({ code: 254, out: '' });
+    expect(await runInProcess(['list', 'faults', 'kill'])).toMatchObject({ code: 254, out: '' });
   });
 
   test.each([
@@ -232,7 +235,7 @@ describe('list and help', () => {
     'corpus',
     'explain',
   ])('%s --help has an example', async (command) => {
-    const { code, out } = await splitbrain([command, '--help']);
+    const { code, out } = await runInProcess([command, '--help']);
     expect(code).toBe(0);
     expect(out).toContain('$ npx splitbrain');
     // Defaults must appear as they would be typed, since a bare duration means seconds.
@@ -276,12 +279,12 @@ describe('the commands', () => {
       [join(histories, 'etcd.log'), '--model', 'cas-register', '--json'],
       [join(histories, 'register.jsonl'), '--by', 'key', '--json'],
     ]) {
-      const checked = JSON.parse((await splitbrain(['check', ...args])).out) as { notes?: unknown };
-      const reported = await splitbrain(['report', ...args, '--out', 'page.html']);
+      const checked = JSON.parse((await runInProcess(['check', ...args])).out) as { notes?: unknown };
+      const reported = await runInProcess(['report', ...args, '--out', 'page.html']);
       // The notes contain timings.
       const { notes: _, ...verdict } = checked;
       expect(JSON.parse(reported.out)).toMatchObject({ ...verdict, report: 'page.html' });
-      expect(readFileSync(join(cwd, 'page.html'), 'utf8')).toContain('<html');
+      expect(readFileSync('page.html', 'utf8')).toContain('<html');
     }
   });
 });
@@ -289,7 +292,7 @@ describe('the commands', () => {
 describe('the config file', () => {
   test('accepts the same options, and the command line takes precedence', async () => {
     writeFileSync(
-      join(cwd, 'splitbrain.config.ts'),
+      'splitbrain.config.ts',
       "const nodes: number = 3;\nexport default { nodes, workload: 'session', timeLimitMs: 1000, seed: 'from file', options: { w: 1, r: 1 } };\n",
     );
     const { out } = await splitbrain(['test', '--dry-run', '--seed', 'from command', '-o', 'w=2']);
@@ -300,7 +303,7 @@ describe('the config file', () => {
   });
 
   test('is rejected if it contains an unknown option', async () => {
-    writeFileSync(join(cwd, 'splitbrain.config.js'), 'export default { nodez: 3 };\n');
+    writeFileSync('splitbrain.config.js', 'export default { nodez: 3 };\n');
     const { code, err } = await splitbrain(['test', '--dry-run']);
     expect(code).toBe(254);
     expect(err).toMatch(/nodez/);
@@ -321,7 +324,7 @@ test('Ctrl-C stops a run cleanly, and the partial history can be checked', async
   });
   expect(code).toBe(130);
   expect(err).toContain('npx splitbrain check');
-  const history = readFileSync(join(cwd, 'store/latest/history.jsonl'), 'utf8');
+  const history = readFileSync('store/latest/history.jsonl', 'utf8');
   expect(history.split('\n').length).toBeGreaterThan(50);
   expect([0, 2]).toContain((await splitbrain(['check', 'store/latest'])).code);
 });

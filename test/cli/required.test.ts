@@ -35,7 +35,7 @@ test('a required guarantee fails a run and its replay until the requirement is r
 test('a config file can require it, and a campaign finds and shrinks it', async () => {
   writeFileSync(join(cwd, 'required.config.mjs'), "export default { require: ['regular-register'] };");
   const { code, out } = await splitbrain(
-    `torture ${careless} --config required.config.mjs --no-swarm --seeds 2 --shrink-budget 5s`,
+    `torture ${careless} --config required.config.mjs --no-swarm --seeds 2 --shrink-budget 500ms`,
   );
   expect(code).toBe(1);
   expect(out).toMatch(/stale-read \(regular register\)/);

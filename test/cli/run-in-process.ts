@@ -1,9 +1,25 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { CommanderError } from '@commander-js/extra-typings';
-import { vi } from 'vitest';
+import { beforeEach, vi } from 'vitest';
 import { splitbrainProgram } from '../../src/cli/commands/program.js';
 import { describeError } from '../../src/cli/errors.js';
 import { useNotations } from '../../src/history/describe.js';
 import type { Ended } from './splitbrain.js';
+
+/** Runs each test of the file in an empty working directory, which is removed afterward. */
+export function useEmptyDirectory(): void {
+  beforeEach(() => {
+    const home = process.cwd();
+    const directory = mkdtempSync(join(tmpdir(), 'splitbrain-cli-'));
+    process.chdir(directory);
+    return () => {
+      process.chdir(home);
+      rmSync(directory, { recursive: true, force: true });
+    };
+  });
+}
 
 /**
  * Runs a command in this process and its working directory, avoiding the cost of starting another.

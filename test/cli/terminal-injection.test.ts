@@ -118,7 +118,7 @@ test('malicious regressions', async () => {
   write('corpus/one.json', { version: 1, name: 'EVIL', failure, ...rest, plan });
   write('corpus/two.json', { version: 1, name: hostile, failure, ...rest, plan });
   await harmless('corpus', 'list');
-  await harmless('corpus', 'run');
+  await harmless('corpus', 'run', '--seeds', '2');
 });
 
 test('malicious settings and arguments', async () => {

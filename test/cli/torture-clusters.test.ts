@@ -25,11 +25,12 @@ const blob = (): Blob => JSON.parse(readFileSync(join(campaign(), 'blob.json'), 
 const torture = (cluster: string, seeds: number, ...more: readonly string[]) => [
   ...['torture', '--cluster', cluster, '--seed', 'dk', '--seeds', String(seeds), '--workers', '2', ...more],
 ];
-const short = ['--time-limit', '1500ms', '--quiescence', '500ms', '--faults', 'none'];
+const short = ['--nodes', '3', '--time-limit', '1500ms', '--quiescence', '500ms', '--faults', 'none'];
 /** Every power failure makes a replica lose its data, so almost every run fails, even on a real cluster. */
 const forgetting = [
   ...['--bug', 'amnesia', '--faults', 'kill', '--fault-interval', '1s', '--no-swarm'],
-  ...['--time-limit', '5s', '--shrink-budget', '5s', '--reruns', '2'],
+  // The shrink budget applies to each of up to ten failures.
+  ...['--nodes', '3', '--time-limit', '5s', '--shrink-budget', '1s', '--reruns', '2'],
 ];
 
 async function isFoundAgain(cluster: string): Promise<void> {

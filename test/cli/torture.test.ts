@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Blob } from '../../src/search/campaign/campaign-folder.js';
 import { type Ended, type SpawnOptions, splitbrain as run } from './splitbrain.js';
+import { losingCampaign } from './losing-campaign.js';
 
 let cwd: string;
 
@@ -21,7 +22,7 @@ const splitbrain = (args: readonly string[], more: Partial<SpawnOptions> = {}): 
 const short = ['--time-limit', '1500ms', '--quiescence', '500ms', '--workload', 'session', '--seed', 'a'];
 const torture = (...args: readonly string[]) => ['torture', ...short, ...args];
 
-/** Power failures alone expose the data loss in almost every seed. */
+/** Power failures expose the data loss in a few seeds, as several distinct failures. */
 const forgetting = ['--bug', 'amnesia', '--no-swarm', '--faults', 'kill'];
 
 const campaigns = (): string[] => {
@@ -53,14 +54,14 @@ describe('torture', () => {
   });
 
   test('saves a failure with its reports and shrinks it to a counterexample that replays exactly', async () => {
-    const { code, out, err } = await splitbrain(torture(...forgetting, '--seeds', '20', '--workers', '2'));
+    const { code, out, err } = await splitbrain([...losingCampaign, '--workers', '2']);
     expect(code, err).toBe(1);
-    expect(out).toContain('lost-write (durability)');
+    expect(out).toContain('lost-element (set full)');
     const [folder = ''] = campaigns();
     for (const file of ['index.html', 'junit.xml', 'summary.md', 'blob.json', 'campaign.json']) {
       expect(existsSync(join(folder, file)), file).toBe(true);
     }
-    const [, path = ''] = /npx splitbrain replay (\S+durability-lost-write)/.exec(out) ?? [];
+    const [, path = ''] = /npx splitbrain replay (\S+set-full-lost-element)/.exec(out) ?? [];
     expect(out).toMatch(/Shrunk to [1-6] operations? by/);
     // The campaign page has its diagram, whose operations link to its report.
     const page = readFileSync(join(folder, 'index.html'), 'utf8');
@@ -82,7 +83,7 @@ describe('torture', () => {
   });
 
   test('four merged shards give the same result as one campaign', async () => {
-    const args = torture('--bug', 'amnesia', '--seeds', '24', '--shrink-budget', '0');
+    const args = torture('--bug', 'amnesia', '--seeds', '24', '--shrink-budget', '0', '--workers', '1');
     await splitbrain([...args, '--store', 'one']);
     const shards = await Promise.all(
       [1, 2, 3, 4].map((index) => splitbrain([...args, '--shard', `${index}/4`])),
@@ -114,11 +115,11 @@ describe('torture', () => {
   });
 
   test('merge names a missing shard, and its commands work without the folders of the shards', async () => {
-    const args = torture(...forgetting, '--seeds', '10', '--shrink-budget', '1s');
+    const args = torture(...forgetting, '--seeds', '10', '--shrink-budget', '200ms');
     const shard = await splitbrain([...args, '--shard', '2/2']);
     expect(shard.code, shard.err).toBe(1);
     const [path = ''] = campaigns();
-    const merged = await splitbrain(['merge', path, '--out', 'all', '--shrink-budget', '1s']);
+    const merged = await splitbrain(['merge', path, '--out', 'all', '--shrink-budget', '200ms']);
     expect(merged).toMatchObject({
       code: 1,
       err: expect.stringContaining('Shard 1 of 2 is missing') as string,
@@ -142,7 +143,7 @@ describe('torture', () => {
   });
 
   test('known failures do not fail it, and --max-failures stops it after a new one', async () => {
-    const seeds = torture(...forgetting, '--seeds', '20', '--shrink-budget', '0');
+    const seeds = torture(...forgetting, '--seeds', '20', '--shrink-budget', '0', '--workers', '1');
     await splitbrain(seeds);
     const { failures } = blobIn(campaigns()[0] as string).tally;
     const kinds = [...new Set(Object.values(failures).map(({ failure }) => failure?.kind))];
@@ -273,22 +274,25 @@ describe('torture', () => {
     ]);
   });
 
-  test('distributes seeds across a matrix, respects its budget, and annotates the GitHub job', async () => {
+  test('respects its budget', async () => {
+    const began = performance.now();
+    await splitbrain(torture('--budget', '1s', '--workers', '1'));
+    expect(performance.now() - began).toBeLessThan(100_000);
+    const { complete, campaign, tally } = blobIn(campaigns()[0] as string);
+    expect({ complete, limit: campaign.seeds }).toEqual({ complete: true, limit: undefined });
+    expect(tally.seeds).toBeGreaterThan(0);
+  });
+
+  test('distributes seeds across a matrix, and annotates the GitHub job', async () => {
     writeFileSync(
       join(cwd, 'nightly.config.js'),
       `export default { matrix: { options: [{ w: 3, r: 3 }, { w: 1, r: 1, repair: 'none' }], bugs: [[], ['amnesia']] } };`,
     );
     const summary = join(cwd, 'step.md');
-    const began = performance.now();
     const { out } = await splitbrain(
-      // With crashes alone, few seeds are enough to see the bug; a slow machine may spend seconds on the first.
-      torture(
-        ...['--config', 'nightly.config.js', '--budget', '12s', '--shrink-budget', '1s'],
-        ...['--no-swarm', '--faults', 'kill', '--rate', '400'],
-      ),
+      [...losingCampaign, '--config', 'nightly.config.js', '--seeds', '24', '--shrink-budget', '100ms'],
       { env: { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary } },
     );
-    expect(performance.now() - began).toBeLessThan(110_000);
     expect(out).toContain('w=3 r=3, no bug');
     expect(out).toContain('w=1 r=1 repair=none, amnesia');
     expect(out).toMatch(/^::error title=/m);
@@ -298,9 +302,9 @@ describe('torture', () => {
 
 describe('corpus', () => {
   test('saves a failure, detects its recurrence, and reports the confidence that it is fixed', async () => {
-    await splitbrain(torture(...forgetting, '--seeds', '20', '--shrink-budget', '5s'));
+    await splitbrain(losingCampaign);
     const failures = join(campaigns()[0] ?? '', 'failures');
-    const name = readdirSync(failures).find((entry) => entry.endsWith('lost-write')) ?? '';
+    const name = readdirSync(failures).find((entry) => entry.endsWith('lost-element')) ?? '';
     const added = await splitbrain([
       'corpus',
       'add',
@@ -312,12 +316,12 @@ describe('corpus', () => {
     ]);
     expect(added.code, added.err).toBe(0);
     expect(added.out).toMatch(
-      /lost-write \(durability\) reproduced in \d+ of 50 perturbed plans and \d+ of 50 fresh plans/,
+      /lost-element \(set-full\) reproduced in \d+ of 50 perturbed plans and \d+ of 50 fresh plans/,
     );
     expect(
       (await splitbrain(['corpus', 'add', join(failures, name), '--name', 'lost', '--seeds', '1'])).code,
     ).toBe(254);
-    expect((await splitbrain(['corpus', 'list'])).out).toMatch(/^lost {2}lost-write/);
+    expect((await splitbrain(['corpus', 'list'])).out).toMatch(/^lost {2}lost-element/);
     const back = await splitbrain(['corpus', 'run']);
     expect(back).toMatchObject({
       code: 1,

@@ -3,18 +3,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { splitbrain } from '../cli/splitbrain.js';
-import { packedProjectFolder } from './project-folder.js';
+import { projectFolder } from './project-folder.js';
 
 const root = join(import.meta.dirname, '..', '..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
 describe.skipIf(!hasPython)('nodes in Python (needs python3)', () => {
-  const cwd = packedProjectFolder({ 'node.py': read('examples/lost-broadcast/node.py') });
+  const cwd = projectFolder({ 'node.py': read('examples/lost-broadcast/node.py') });
+  const [, command = ''] =
+    /^ {4}npx splitbrain (test .*--seed.*)$/m.exec(read('examples/lost-broadcast/README.md')) ?? [];
 
   test('a broadcast that a partition drops is detected, and its messages are drawn', async () => {
-    const [, command = ''] =
-      /^ {4}npx splitbrain (test .*--seed.*)$/m.exec(read('examples/lost-broadcast/README.md')) ?? [];
     const { code, out, err } = await splitbrain(wordsOf(command), { cwd });
     expect(code, err).toBe(1);
     expect(out).toContain('Acknowledged element missing from some nodes');
@@ -27,6 +27,8 @@ describe.skipIf(!hasPython)('nodes in Python (needs python3)', () => {
     const commands = [...read('docs/maelstrom.md').matchAll(/^npx splitbrain (.*) # exit code (\d+)$/gm)];
     expect(commands.length).toBeGreaterThan(3);
     for (const [, words = '', code] of commands) {
+      // The test above runs this one.
+      if (words === command && code === '1') continue;
       const ended = await splitbrain(wordsOf(words), { cwd });
       expect(ended.code, `${words}\n${ended.err}\n${ended.out}`).toBe(Number(code));
     }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { splitbrain } from '../cli/splitbrain.js';
 import { describeWithDocker } from '../cluster/runtime/docker/with-docker.js';
+import { isNightly } from '../nightly.js';
 
 let cwd: string;
 
@@ -60,9 +61,10 @@ async function expectResults(names: readonly string[], nodes: number): Promise<v
 }
 
 describeWithDocker('in Docker', () => {
-  // These run concurrently, because containers mostly wait.
+  // These run concurrently, because containers mostly wait. Too many at once starve each other, so by default only one
+  // runs for each kind of fault. The simulator runs all of these scripts in any case.
   describe.concurrent('experiments give the expected results', () => {
-    test.each([3, 5])(
+    test.each(isNightly ? [3, 5] : [3])(
       'failover of %i replicas loses writes that only the old leader has, and none that a quorum has',
       (nodes) => expectResults(['SL1', 'SL9d'], nodes),
       600_000,
@@ -74,13 +76,13 @@ describeWithDocker('in Docker', () => {
       600_000,
     );
 
-    test(
+    test.runIf(isNightly)(
       'any failed leader breaks a ring, and a failed hub breaks a star',
       () => expectResults(['ML7', 'ML7-star'], 5),
       600_000,
     );
 
-    test(
+    test.runIf(isNightly)(
       'four leaders: clock skew loses a later write, and an answer overtakes its question',
       () => expectResults(['ML2', 'ML8', 'ML8-vectors'], 4),
       600_000,
@@ -92,7 +94,7 @@ describeWithDocker('in Docker', () => {
       600_000,
     );
 
-    test(
+    test.runIf(isNightly)(
       'clock skew breaks wall-clock tokens unless it is within their bound',
       () => expectResults(['LA4b', 'LA4b-bound'], 3),
       600_000,

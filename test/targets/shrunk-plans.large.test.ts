@@ -3,8 +3,7 @@ import { find, MAX_RUNS } from '../../bench/find-bug.js';
 import type { RunSettings } from '../../src/run/settings.js';
 import { targets } from '../../targets/registry.js';
 import { findingSeeds } from './finding-seeds.js';
-
-const isNightly = process.env['SPLITBRAIN_NIGHTLY'] !== undefined;
+import { isNightly } from '../nightly.js';
 
 /** Settings for bugs that the default campaign does not find. */
 const targetedSettings: Readonly<Record<string, Partial<RunSettings>>> = {
@@ -21,20 +20,24 @@ const targetedSettings: Readonly<Record<string, Partial<RunSettings>>> = {
 /** Fully shrinking all bugs takes 15 minutes. */
 const maxRuns = isNightly ? MAX_RUNS : 20;
 
-const bugs = targets.flatMap((target) => target.bugs.map((bug) => [target.name, bug.name] as const));
+/** Every bug must be found, but only every fifth is shrunk, except at night. */
+const bugs = targets.flatMap((target) =>
+  target.bugs.map((bug, index) => [target.name, bug.name, isNightly || index % 5 === 0] as const),
+);
 
-describe('a shrunk plan fails with its planted bug, and does not fail without it', () => {
-  test.each(bugs)('%s %s', { timeout: 600_000 }, async (target, bug) => {
+describe('a campaign finds a planted bug, and the shrunk plan fails with the bug but not without it', () => {
+  test.each(bugs)('%s %s', { timeout: 600_000 }, async (target, bug, shrinks) => {
     const firstSeed = findingSeeds[`${target} ${bug}`] ?? 0;
     const found = await find({
       target,
       bug,
       campaign: 0,
-      shrinks: true,
+      shrinks,
       firstSeed,
       maxRuns,
       aimed: targetedSettings[bug],
     });
-    expect(found?.shrunk?.withoutBug).toEqual([]);
+    expect(found).not.toBeNull();
+    if (shrinks) expect(found?.shrunk?.withoutBug).toEqual([]);
   });
 });

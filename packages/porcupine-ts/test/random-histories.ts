@@ -3,6 +3,10 @@ import { expect } from 'vitest';
 import { checkOperations, type Model, type TimedOperation } from '../src/index.js';
 import { isLinearizable } from './brute-force.js';
 
+/** Whether to run only a sample. It is fixed, because by chance it could have too few histories of one kind. */
+const isSample = process.env['RUNS'] === undefined && process.env['SPLITBRAIN_NIGHTLY'] === undefined;
+const seed = isSample ? { seed: 1 } : {};
+
 /** Number of random histories in each comparison; `RUNS=100000` for a thorough run. */
 export const RUNS = Number(process.env['RUNS'] ?? 3_000);
 
@@ -178,7 +182,10 @@ type Reference = (...given: Parameters<typeof isLinearizable>) => boolean | unde
 export function agrees<State, Input, Output>(
   model: Model<State, Input, Output>,
   arbitrary: fc.Arbitrary<TimedOperation<Input, Output>[]>,
-  { reference = isLinearizable, numRuns = RUNS }: { reference?: Reference; numRuns?: number } = {},
+  {
+    reference = isLinearizable,
+    numRuns = isSample ? RUNS / 3 : RUNS,
+  }: { reference?: Reference; numRuns?: number } = {},
 ): { readonly true: number; readonly false: number } {
   const seen = { true: 0, false: 0 };
   const searched: Model<State, Input, Output> = {
@@ -195,7 +202,7 @@ export function agrees<State, Input, Output>(
       expect(checkOperations(model, history).verdict).toBe(expected);
       expect(checkOperations(searched, history).verdict).toBe(expected);
     }),
-    { numRuns },
+    { numRuns, ...seed },
   );
   return seen;
 }
@@ -205,7 +212,7 @@ export function accepts<State, Input, Output>(
   model: Model<State, Input, Output>,
   arbitrary: fc.Arbitrary<TimedOperation<Input, Output>[]>,
 ): void {
-  const runs = 40;
+  const runs = isSample ? 16 : 40;
   let accepted = 0;
   fc.assert(
     fc.property(arbitrary, (history) => {
@@ -213,7 +220,7 @@ export function accepts<State, Input, Output>(
       expect(verdict).not.toBe(false);
       if (verdict === true) accepted++;
     }),
-    { numRuns: runs },
+    { numRuns: runs, ...seed },
   );
   expect(accepted).toBeGreaterThan(runs / 2);
 }

@@ -7,6 +7,7 @@ import { checkerOf } from '../../../src/check/pipeline/registry.js';
 import type { History } from '../../../src/history/operation.js';
 import { arbitraryHistory, type Shape } from '../arbitrary-history.js';
 import { makeHistory, restrict } from '../make-history.js';
+import { isNightly } from '../../nightly.js';
 
 const shape: Shape = {
   keys: ['x', 'y'],
@@ -77,7 +78,7 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
           }
         }
       }),
-      { numRuns: 3000 },
+      isNightly ? { numRuns: 3000 } : { numRuns: 800, seed: 1 },
     );
     expect(seen).toBeGreaterThan(20);
   });
@@ -97,7 +98,7 @@ describe.each(checked)('witnesses of %s', (guarantee) => {
           }
         }
       }),
-      { numRuns: 500 },
+      isNightly ? { numRuns: 500 } : { numRuns: 150, seed: 2 },
     );
   });
 });

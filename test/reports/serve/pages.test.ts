@@ -29,7 +29,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
     store = await sampleStore(join(root, 'store'));
     const torture = ['torture', '--workload', 'session', '--bug', 'local-counter', '--time-limit', '500ms'];
     for (const seed of ['one', 'two']) {
-      const few = ['--seeds', '4', '--seed', seed, '--shrink-budget', '1s', '--store', 'store'];
+      const few = ['--seeds', '4', '--seed', seed, '--shrink-budget', '100ms', '--store', 'store'];
       await splitbrain([...torture, ...few], { cwd: root });
     }
     await splitbrain(['experiment', 'SL10', '--seeds', '1', '--store', 'store'], { cwd: root });
@@ -281,7 +281,7 @@ describe.skipIf(chromiumPath === undefined)('the pages of a store in a browser',
       'live',
     ];
     const ended = splitbrain(
-      ['torture', ...args, '--budget', '280s', '--shrink-budget', '0', '--store', 'store'],
+      ['torture', ...args, '--budget', '280s', '--workers', '1', '--shrink-budget', '0', '--store', 'store'],
       { cwd: root, during: (process) => (child = process) },
     );
     const running = async (): Promise<string | undefined> =>

@@ -4,11 +4,10 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { splitbrain } from '../../cli/splitbrain.js';
 import { describeWithDocker } from '../../cluster/runtime/docker/with-docker.js';
+import { isNightly } from '../../nightly.js';
 
 /** Maximum number of seeds per command. Real clusters are nondeterministic, so a run may miss the anomaly. */
 const TRIES = 4;
-
-const isNightly = process.env['SPLITBRAIN_NIGHTLY'] !== undefined;
 
 /**
  * Databases whose first two commands always run: a finding, and the setting that prevents it. All other commands run only

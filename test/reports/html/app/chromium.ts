@@ -4,6 +4,8 @@ import { type Browser, chromium } from 'playwright-core';
 /** Path of an installed browser, if there is one; `SPLITBRAIN_CHROMIUM` can name another. */
 export const chromiumPath: string | undefined = [
   process.env['SPLITBRAIN_CHROMIUM'],
+  // It opens a page in less than half the time, because it has no user interface to load.
+  '/usr/bin/chromium-headless-shell',
   '/usr/bin/chromium',
   '/usr/bin/chromium-browser',
   '/usr/bin/google-chrome',

@@ -3,6 +3,7 @@ import { defaultSettings, type RunSettings } from '../../../../src/run/settings.
 import { bugs } from '../../../../targets/reference/leaderless/bugs.js';
 import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
+import { isNightly } from '../../../nightly.js';
 
 /** More stressful than the defaults: more operations on the same number of keys. */
 const settings: RunSettings = {
@@ -35,7 +36,7 @@ describe('each planted bug causes one of its expected anomalies within the seed 
 });
 
 test('without a bug, all claims hold', async () => {
-  for await (const { seed, verdict } of checkedSeeds(settings, SEED_BUDGET)) {
+  for await (const { seed, verdict } of checkedSeeds(settings, isNightly ? SEED_BUDGET : 15)) {
     expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
   }
 });

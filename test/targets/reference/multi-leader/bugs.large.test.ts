@@ -3,6 +3,7 @@ import { defaultSettings, type RunSettings } from '../../../../src/run/settings.
 import { bugs } from '../../../../targets/reference/multi-leader/bugs.js';
 import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
+import { isNightly } from '../../../nightly.js';
 
 const settings: RunSettings = {
   ...defaultSettings,
@@ -19,7 +20,7 @@ const settings: RunSettings = {
 const SEED_BUDGET = 60;
 
 /** Number of seeds to run without a bug for each set of options. */
-const SEEDS = 20;
+const SEEDS = isNightly ? 20 : 5;
 
 describe('each planted bug causes one of its expected anomalies within the seed budget', () => {
   test.each(bugs.map((bug) => [bug.name, bug] as const))('%s', (_name, bug) => {

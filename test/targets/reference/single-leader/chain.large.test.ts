@@ -5,6 +5,7 @@ import { defaultFaults } from '../../../../src/run/supported-faults.js';
 import { bugs } from '../../../../targets/reference/single-leader/bugs.js';
 import { checkedSeeds } from '../../../run/checked-seeds.js';
 import { expectFound } from '../../expect-found.js';
+import { isNightly } from '../../../nightly.js';
 
 const settings: RunSettings = {
   ...defaultSettings,
@@ -18,7 +19,7 @@ const settings: RunSettings = {
 };
 
 test('a chain whose tail serves reads is linearizable under all faults', async () => {
-  for await (const { seed, verdict } of checkedSeeds(settings, 60)) {
+  for await (const { seed, verdict } of checkedSeeds(settings, isNightly ? 60 : 15)) {
     expect(verdict.valid, `seed ${seed}: ${verdict.reasons.join(' ')}`).not.toBe(false);
     expect(verdict.results.some(({ guarantee }) => guarantee === 'linearizability')).toBe(true);
   }
