@@ -155,6 +155,7 @@ function describeDelivery({ message, lost, arrivedAt, again, to }: Message, sent
   if (again !== undefined) return say`and the network ${again ? 'duplicated' : 'did not duplicate'} it`;
   const lead = deliveryLeads[message];
   if (lost === 'dropped') return say`${lead} ${strong('was lost')}`;
+  if (lost === 'reset') return say`${lead} ${strong('was lost')} in a connection reset`;
   if (lost === 'damaged') return say`${lead} ${strong('was corrupted')}`;
   if (arrivedAt === undefined) return say`${lead} ${strong('never arrived')}`;
   const later = `${formatDuration(arrivedAt - sentAt)} later`;

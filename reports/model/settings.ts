@@ -45,6 +45,7 @@ export function workloadRows(plan: Plan): Statistic[] {
     ['quiescence period', formatMs(plan.quiescenceMs)],
     ['minimum evidence', String(plan.minEvidence)],
     settings.clockSkewMs !== undefined && ['maximum clock skew', formatMs(settings.clockSkewMs)],
+    settings.clientFaults === false && ['faults on client links', 'none'],
     containerMemoryMb !== undefined && ['container memory', `${containerMemoryMb} MB`],
     required && ['required guarantees', required.map((name) => showText(name, 40)).join(', ')],
     ['planted bugs', bugs.map((bug) => showName(bug)).join(', ') || 'none'],

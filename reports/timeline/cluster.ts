@@ -21,6 +21,7 @@ const effectTypes: ReadonlyMap<string, FaultEffect['type']> = new Map([
   ['clog', 'degraded'],
   ['slow-link', 'degraded'],
   ['loss', 'degraded'],
+  ['reset', 'degraded'],
   ['kill', 'down'],
   ['pause', 'paused'],
   ['clock', 'clock'],

@@ -251,6 +251,7 @@ export type Capability =
   | 'delay' // add latency to a link
   | 'loss' // drop a fraction of the traffic on a link
   | 'corrupt' // corrupt traffic on a link
+  | 'reset' // reset the connections on a link
   | 'clock' // set a node's wall clock
   | 'kill' // kill and restart a node
   | 'power' // discard the data that a node had not fsynced

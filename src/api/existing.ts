@@ -85,7 +85,17 @@ const pairs = [
 const names: readonly string[] = pairs.flatMap(([inject, undo]) => [inject, undo]);
 
 /** The capabilities that no command provides. */
-const unavailable = ['clog', 'delay', 'loss', 'corrupt', 'diskImage', 'power', 'fsync', 'hardware'] as const;
+const unavailable = [
+  'clog',
+  'delay',
+  'loss',
+  'corrupt',
+  'reset',
+  'diskImage',
+  'power',
+  'fsync',
+  'hardware',
+] as const;
 
 /**
  * Defines the nodes of an existing cluster, for `defineTarget`. splitbrain neither starts nor stops them.

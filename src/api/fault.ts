@@ -94,12 +94,14 @@ export interface Fault<Fields extends object = object> {
    * @param quorum the number of nodes that the target needs to make progress; default: all
    * @param regions the nodes of each region, if there are regions
    * @param maxSkew the largest clock offset and drift, in either direction, that `--clock-skew` allows, if it is set
+   * @param sparesClients whether the fault must leave the links to and from clients alone (`--no-client-faults`)
    */
   draw(
     nodes: readonly string[],
     quorum?: number,
     regions?: readonly (readonly string[])[],
     maxSkew?: ClockSetting,
+    sparesClients?: boolean,
   ): Arbitrary<Fields>;
   /** Returns a one-line description such as `kill n1`, or undefined if an imported history lacks a required field. */
   describe(fields: FaultFields): string | undefined;

@@ -99,6 +99,8 @@ export interface PlanSettings {
   readonly faultDurationMs: number;
   /** The maximum error of a wall clock. By default, it ranges from a millisecond to an hour. */
   readonly clockSkewMs?: number | undefined;
+  /** False if network faults leave the links to and from clients alone. */
+  readonly clientFaults?: boolean | undefined;
   /** The values of all workload options. */
   readonly workloadOptions: { readonly [name: string]: Value };
   /** The fraction of faults that do not wait for recovery. Default: all. */

@@ -82,11 +82,12 @@ export interface ServerDefinition {
   readonly install?: readonly string[];
   /**
    * The names of the server's ports, if it needs more than one. Clients use the first. For an image that listens on
-   * fixed ports, give their numbers: `{ client: 2379, peer: 2380 }`.
+   * fixed ports, give their numbers: `{ client: 2379, peer: 2380 }`. Every port carries both TCP and UDP. Add `/udp` to
+   * the name of one that accepts no TCP connections, as in `['http', 'gossip/udp']`; it is then `ports.gossip`.
    */
   readonly ports?: readonly [string, ...string[]] | Readonly<Record<string, number>>;
   /**
-   * A readiness check, which is polled after each start, once all ports accept connections. An error counts as false.
+   * A readiness check, which is polled after each start, once all TCP ports accept connections. An error counts as false.
    * Default: no check.
    */
   readonly ready?: (context: ServerContext) => boolean | Promise<boolean>;
@@ -172,6 +173,13 @@ export function server(definition: ServerDefinition): ServerNodes {
       `A server's ports must be names, as in ['client', 'peer'], or names with numbers, as in { client: 2379 }, but they are ${JSON.stringify(ports)}.`,
     );
   }
+  const names = portsOf(definition).map(({ name }) => name);
+  const repeated = names.find((name, index) => names.indexOf(name) !== index);
+  if (repeated !== undefined) {
+    throw new TypeError(
+      `A server's ports must have different names, but '${repeated}' appears twice. For TCP and UDP on one port, write only '${repeated}'.`,
+    );
+  }
   const needsContainers = command === undefined || hasFixedPorts;
   const { clusters = needsContainers ? ['docker'] : ['processes', 'docker'] } = definition;
   if (needsContainers && clusters.includes('processes')) {
@@ -238,4 +246,14 @@ export function requirePackage(name: string): void {
       `This target's client needs the package ${name}, which is not installed. Install it: npm install --save-dev ${name}`,
     );
   }
+}
+
+/** Returns the ports that a definition declares. */
+export function portsOf({
+  ports = ['main'],
+}: ServerDefinition): { readonly name: string; readonly number?: number; readonly isUdpOnly: boolean }[] {
+  const parse = (name: string) => ({ name: name.replace(/\/udp$/, ''), isUdpOnly: name.endsWith('/udp') });
+  return Array.isArray(ports)
+    ? ports.map(parse)
+    : Object.entries(ports).map(([name, number]) => ({ ...parse(name), number: number as number }));
 }

@@ -128,6 +128,7 @@ const parsers: { readonly [notation in Notation]: (text: string, before: never) 
   patterns: parsePattern,
   list: parseList,
   assignment: parseAssignment,
+  off: () => false,
 };
 
 /**
@@ -147,6 +148,8 @@ export class DefinedOption extends UntypedOption {
   ) {
     super(definition.option, help);
     this.field = field;
+    // Commander would give a --no- option the default true, which would override the config file.
+    this.negate = false;
     const { notation, choices } = definition;
     if (choices) this.choices(choices);
     else if (notation) this.argParser((text, before) => parsers[notation](text, before as never));

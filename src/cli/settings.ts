@@ -286,6 +286,7 @@ function argumentsFor(name: SettingName, value: unknown): string[] {
     const counts = Object.entries(value as Readonly<Record<string, number>>);
     return [flag, counts.map(([key, count]) => `${key}=${count}`).join(',')];
   }
+  if (notation === 'off') return value === false ? [flag] : [];
   if (notation === 'patterns') return (value as readonly string[]).flatMap((pattern) => [flag, pattern]);
   if (notation === 'list') return [flag, (value as readonly string[]).join(',') || 'none'];
   return [flag, notation === 'duration' ? `${String(value)}ms` : String(value)];

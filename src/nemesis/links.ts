@@ -1,11 +1,11 @@
-// Faults that degrade links without blocking them for good: delay, loss and corruption.
+// Faults that degrade links without blocking them for good: delay, loss, corruption and connection resets.
 
 import fc from 'fast-check';
 import { z } from 'zod';
-import type { FaultPort, Link, LinkImpairment } from '../api/cluster.js';
+import { CLIENTS, type FaultPort, type Link, type LinkImpairment } from '../api/cluster.js';
 import { type FaultFields, linksOf, listLinks, percentOf } from '../api/fault-fields.js';
 import type { Fault, Heal } from '../api/fault.js';
-import { healedBy, linkList, someLinks } from './building-blocks.js';
+import { andThen, bothWays, healedBy, linkList, someLinks, someNodes, somePairs } from './building-blocks.js';
 
 type LinksFields = { readonly links: readonly Link[] };
 
@@ -86,4 +86,47 @@ export const corrupt = {
   summary: 'flips bits in a fraction of the messages on some links, which checksums detect',
   needs: ['corrupt'] as const,
   ...affectingFraction('corruption', { min: 1, max: 50 }),
+};
+
+/** Generates the links of some pairs of nodes, and half of the time also those between some nodes and the clients. */
+function connectedPairs(nodes: readonly string[], sparesClients = false): fc.Arbitrary<readonly Link[]> {
+  if (sparesClients) return somePairs(nodes);
+  const served = nodes.length === 1 ? fc.constant(nodes) : fc.oneof(fc.constant([]), someNodes(nodes));
+  return fc
+    .tuple(somePairs(nodes), served)
+    .map(([pairs, some]) => [...pairs, ...some.flatMap((node) => bothWays(CLIENTS, node))]);
+}
+
+/**
+ * Resets the connections on some links every `periodMs`, as a restarting load balancer or firewall does. The data in
+ * flight is lost, but reconnecting works immediately.
+ */
+export const reset: Fault<LinksFields & { readonly periodMs: number }> = {
+  kind: 'reset',
+  summary: 'repeatedly resets the connections on some links, which loses the data in flight',
+  needs: ['reset'],
+  optIn: true,
+  fields: z.object({ links: linkList, periodMs: z.number().min(1) }),
+  draw: (nodes, _quorum, _regions, _maxSkew, sparesClients) =>
+    fc.record({ links: connectedPairs(nodes, sparesClients), periodMs: fc.integer({ min: 20, max: 500 }) }),
+  describe: ({ links, periodMs }) =>
+    describeOn(links, typeof periodMs === 'number' && `connections reset every ${periodMs} ms`),
+  inject(port, { links, periodMs }) {
+    let isHealed = false;
+    let cancel: (() => void) | undefined;
+    let round: void | Promise<void> = undefined;
+    const resetAll = (): void => {
+      round = andThen(port.resetConnections?.(links), () => {
+        if (!isHealed) cancel = port.after(periodMs, resetAll);
+      });
+      // A failure ends the rounds, and healing reports it.
+      if (round instanceof Promise) round.catch(() => {});
+    };
+    resetAll();
+    return healedBy(round, () => {
+      isHealed = true;
+      cancel?.();
+      return round;
+    });
+  },
 };

@@ -31,6 +31,8 @@ const shapes = [
 
 type Shape = (typeof shapes)[number];
 
+const shapesBetweenNodes = shapes.filter((shape) => shape !== 'clients' && shape !== 'clients-one-way');
+
 /** The random choices behind a partition. All are drawn for every shape, so that the shape can change independently. */
 interface Choices {
   /** A permutation of the nodes. */
@@ -93,10 +95,10 @@ export const partition: Fault<{ readonly shape: Shape; readonly links: readonly 
   summary: `partitions nodes from each other or from clients: ${shapes.join(', ')}`,
   needs: ['partition'],
   fields: z.object({ shape: z.enum(shapes), links: linkList }),
-  draw: (nodes) =>
+  draw: (nodes, _quorum, _regions, _maxSkew, sparesClients) =>
     fc
       .record({
-        shape: fc.constantFrom(...shapes),
+        shape: fc.constantFrom<Shape>(...(sparesClients ? shapesBetweenNodes : shapes)),
         order: fc.shuffledSubarray([...nodes], { minLength: nodes.length }),
         pairs: somePairs(nodes),
         isolated: someNodes(nodes),
@@ -149,22 +151,33 @@ export const outage: Fault<NodesFields & { readonly how: (typeof outageModes)[nu
 
 const minorityModes = ['isolated', 'down', 'paused'] as const;
 
+type MinorityFields = NodesFields & {
+  readonly how: (typeof minorityModes)[number];
+  /** Whether clients still reach isolated nodes. */
+  readonly sparesClients?: true | undefined;
+};
+
 /**
  * Tests liveness, like the liveness mode of TigerBeetle's simulator. After the other faults have healed, all nodes
  * outside one quorum fail, and that quorum must keep serving clients.
  */
-export const minority: Fault<NodesFields & { readonly how: (typeof minorityModes)[number] }> = {
+export const minority: Fault<MinorityFields> = {
   kind: 'minority',
   summary: 'after the other faults, leaves only a quorum healthy, which must keep serving clients',
   needs: ['partition', 'kill', 'pause'],
   // Long enough for the quorum to recover and then respond.
   atEnd: { durationMs: 4_500 },
-  fields: z.object({ nodes: nodeList, how: z.enum(minorityModes) }),
-  draw(nodes, quorum = nodes.length) {
+  fields: z.object({
+    nodes: nodeList,
+    how: z.enum(minorityModes),
+    sparesClients: z.literal(true).optional(),
+  }),
+  draw(nodes, quorum = nodes.length, _regions = undefined, _maxSkew = undefined, sparesClients = false) {
     const count = Math.max(0, nodes.length - quorum);
     return fc.record({
       nodes: fc.shuffledSubarray([...nodes], { minLength: count, maxLength: count }),
       how: fc.constantFrom(...minorityModes),
+      ...(sparesClients && { sparesClients: fc.constant(true as const) }),
     });
   },
   describe({ nodes, how }) {
@@ -172,9 +185,9 @@ export const minority: Fault<NodesFields & { readonly how: (typeof minorityModes
     if (list === undefined) return undefined;
     return `only a quorum healed: ${list} ${showText(typeof how === 'string' ? how : 'broken', 20)}`;
   },
-  inject(port, { nodes, how }) {
+  inject(port, { nodes, how, sparesClients }) {
     if (how === 'down') return healedBy(port.kill(nodes, 'kept'), () => port.restart(nodes));
     if (how === 'paused') return healedBy(port.pause(nodes), () => port.resume(nodes));
-    return isolate(port, nodes, [...port.nodes, CLIENTS]);
+    return isolate(port, nodes, sparesClients ? port.nodes : [...port.nodes, CLIENTS]);
   },
 };

@@ -14,7 +14,7 @@ import { badMemory, members, promote } from './admin.js';
 import { clock } from './clock.js';
 import { diskError, diskFull, lyingDisk, restore, slowDisk, wipe } from './disk.js';
 import { bitFlip, staleFile, truncate } from './file-corruption.js';
-import { clog, corrupt, loss, slowLink } from './links.js';
+import { clog, corrupt, loss, reset, slowLink } from './links.js';
 import { minority, outage, partition } from './partition.js';
 import { powerLoss } from './power-loss.js';
 import { kill, pause, rollingRestart, slowNode } from './process.js';
@@ -27,6 +27,7 @@ export const faults: readonly Fault[] = [
   slowLink,
   loss,
   corrupt,
+  reset,
   clock,
   kill,
   powerLoss,

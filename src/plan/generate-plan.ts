@@ -137,20 +137,21 @@ function drawFaults(request: PlanRequest, kind: string): PlannedFault[] {
   const regions = request.regions && nodesByRegion(request.regions);
   const random = randomFor(seed, `faults/${kind}`);
   const maxSkew = maxSkewOf(request.settings);
+  const sparesClients = request.settings.clientFaults === false;
   if (fault.atEnd) {
     // This kind is injected once, after the workload, and only if the target can do without some nodes.
     if (quorum >= nodes.length) return [];
-    const fields = draw(fault.draw(nodes, quorum, regions, maxSkew), random);
+    const fields = draw(fault.draw(nodes, quorum, regions, maxSkew, sparesClients), random);
     return [{ id: `${kind}-1`, kind, atMs: timeLimitMs, durationMs: fault.atEnd.durationMs, ...fields }];
   }
   // Corruption does not heal, so on changing nodes it would eventually destroy every replica.
   const candidates = corruptionFaults.includes(kind) ? drawMinority(request) : nodes;
-  const key = JSON.stringify([candidates, regions, maxSkew]);
+  const key = JSON.stringify([candidates, regions, maxSkew, sparesClients]);
   let cached = arbitraryCache.get(fault);
   if (cached?.key !== key)
     arbitraryCache.set(
       fault,
-      (cached = { key, fields: fault.draw(candidates, undefined, regions, maxSkew) }),
+      (cached = { key, fields: fault.draw(candidates, undefined, regions, maxSkew, sparesClients) }),
     );
   const { fields } = cached;
   const around = (mean: number): number => random.nextInt(Math.round(mean / 5), longest(mean));

@@ -88,6 +88,7 @@ const schema = z.strictObject({
     faultIntervalMs: ms,
     faultDurationMs: ms,
     clockSkewMs: z.number().positive().optional(),
+    clientFaults: z.boolean().optional(),
     workloadOptions: z.record(z.string(), anyJson),
     faultOverlap: probability.optional(),
   }),

@@ -104,7 +104,7 @@ export function drawPlan(settings: RunSettings, catalog: Catalog): Plan {
       faults: kinds,
       faultIntervalMs,
       faultDurationMs,
-      ...definedFields({ clockSkewMs: settings.clockSkewMs }),
+      ...definedFields({ clockSkewMs: settings.clockSkewMs, clientFaults: settings.clientFaults }),
       workloadOptions,
       ...(faultOverlap < 1 && { faultOverlap }),
     },

@@ -21,8 +21,8 @@ const decisionSchema = z.discriminatedUnion('kind', [
     operation: z.number().optional(),
     /** Absent if it never arrived. */
     arrivedAt: ns.optional(),
-    /** Why it was not received: a partition, random loss, corruption, or a receiver that was down. */
-    lost: z.enum(['cut', 'dropped', 'damaged', 'down']).optional(),
+    /** Why it was not received: a partition, random loss, corruption, a connection reset, or a receiver that was down. */
+    lost: z.enum(['cut', 'dropped', 'damaged', 'reset', 'down']).optional(),
     /** Whether the message was duplicated. Present only if that is what the draw decided. */
     again: z.boolean().optional(),
   }),

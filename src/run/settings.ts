@@ -18,7 +18,7 @@ export class SettingsError extends Error {
 /**
  * The syntax of a value on the command line: `share` (`0.9` or `90%`), `patterns` (one regular expression per use of
  * the option), `whole` (an integer from 0), `count` (an integer from 1), `counts` (`eu=3,us=2`), `duration`
- * (`250ms`), `list` (`a,b`) or `assignment` (`w=2`).
+ * (`250ms`), `list` (`a,b`), `assignment` (`w=2`) or `off` (no value; the option sets false).
  */
 export type Notation =
   | 'share'
@@ -30,7 +30,8 @@ export type Notation =
   | 'counts'
   | 'duration'
   | 'list'
-  | 'assignment';
+  | 'assignment'
+  | 'off';
 
 interface Setting {
   readonly schema: z.ZodType;
@@ -149,6 +150,12 @@ export const settings = {
     notation: 'duration',
     help: 'maximum error of a wall clock, ahead or behind, under the clock fault',
     defaultHelp: 'from 1ms to 1h',
+  },
+  clientFaults: {
+    schema: z.boolean().optional(),
+    option: '--no-client-faults',
+    notation: 'off',
+    help: 'inject network faults only between nodes, and leave the links to and from clients alone',
   },
   operationTimeoutMs: {
     schema: ms,

@@ -22,6 +22,7 @@ const lossReasons: Readonly<Record<Loss, string>> = {
   cut: 'dropped by a partition',
   dropped: 'lost by the network',
   damaged: 'corrupted in transit and discarded',
+  reset: 'lost in a connection reset',
   down: 'not delivered because the receiver was down',
 };
 

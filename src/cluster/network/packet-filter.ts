@@ -19,6 +19,8 @@ export interface PacketFilter {
   install(peers: readonly string[], ports: readonly number[]): Promise<void>;
   /** Replaces the faults of all lanes. */
   setFaults(lanes: readonly LinkState[]): Promise<void>;
+  /** Resets the established TCP connections to the other end of these lanes. */
+  reset(lanes: readonly number[]): Promise<void>;
   /** Returns the counters of all lanes. */
   counters(): Promise<readonly Traffic[]>;
   /** Returns whether all these ports accept connections from inside the node. */
@@ -33,6 +35,8 @@ export interface FilteredNode {
   readonly inside: Addresses;
   /** The addresses at which this machine reaches it. */
   readonly outside: Addresses;
+  /** The ports on `host` that accept connections once the node is up. */
+  readonly tcpPorts: readonly number[];
 }
 
 const portsOf = ({ inside }: FilteredNode): number[] => Object.values(inside).map(({ port }) => port);
@@ -73,6 +77,19 @@ export class FilteredNetwork implements Network {
     );
   }
 
+  async reset(links: readonly Link[]): Promise<void> {
+    this.#readings.clear();
+    // A connection uses both directions. If both ends reset it, it might be counted twice.
+    const pairs = [...new Map(links.map((link) => [JSON.stringify([...link].sort()), link])).values()];
+    await Promise.all(
+      [...new Set(pairs.map(ownerOf))].map((id) =>
+        this.#node(id).filter.reset(
+          pairs.filter((link) => ownerOf(link) === id).map((link) => this.#laneOf(link)),
+        ),
+      ),
+    );
+  }
+
   async counters(links: readonly Link[]): Promise<LinkCounters> {
     const traffic = links.map(async (link) => {
       const id = ownerOf(link);
@@ -85,13 +102,13 @@ export class FilteredNetwork implements Network {
 
   async up(id: string, exited: AbortSignal): Promise<void> {
     const node = this.#node(id);
-    while (!exited.aborted && !(await node.filter.isListening(node.host, portsOf(node))))
+    while (!exited.aborted && !(await node.filter.isListening(node.host, node.tcpPorts)))
       await sleep(POLL_MS);
   }
 
   listenAdvice(id: string): string {
     const node = this.#node(id);
-    return `In a container it must listen on ${node.host} or 0.0.0.0, on port ${portsOf(node).join(', ')}; other nodes cannot reach 127.0.0.1.`;
+    return `In a container it must listen on ${node.host} or 0.0.0.0, on port ${node.tcpPorts.join(', ')}; other nodes cannot reach 127.0.0.1.`;
   }
 
   #node(id: string): FilteredNode {

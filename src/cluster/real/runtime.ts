@@ -148,7 +148,7 @@ export interface Network {
   reset?(links: readonly Link[]): Promise<void>;
   /** Implements `FaultMonitor.links`. */
   counters?(links: readonly Link[]): Promise<LinkCounters | undefined>;
-  /** Called when a node has started. Resolves when all its ports are reachable, or `exited` is aborted. */
+  /** Called when a node has started. Resolves when all its TCP ports are reachable, or `exited` is aborted. */
   up?(node: string, exited: AbortSignal): Promise<void>;
   /** Called when a node has exited or is about to. */
   down?(node: string): Promise<void>;
@@ -161,6 +161,8 @@ export interface Port {
   readonly name: string;
   /** The port's number, if the program does not let the runtime choose. */
   readonly number?: number;
+  /** Whether nothing accepts TCP connections on it. Every port carries UDP. */
+  readonly isUdpOnly?: boolean;
 }
 
 /** The contents of a container image that a program needs. Without any of these, it gets Debian with Node.js. */

@@ -14,6 +14,10 @@ function before(a: Timed, b: Timed): boolean {
 class EventHeap<E extends Timed> {
   readonly #heap: E[] = [];
 
+  get all(): readonly E[] {
+    return this.#heap;
+  }
+
   get top(): E | undefined {
     return this.#heap.length > 0 ? this.#heap[0] : undefined;
   }
@@ -128,6 +132,13 @@ export class EventQueue<E extends Scheduled<E>> {
     // Unlink it, or a promoted dead event would keep its successors out of minor garbage collections.
     first.next = undefined;
     return first;
+  }
+
+  /** Returns all events, including canceled ones, in no particular order. */
+  *all(): Generator<E> {
+    for (const head of [this.#first, ...this.#wheel])
+      for (let event = head; event !== undefined; event = event.next) yield event;
+    yield* this.#overflow.all;
   }
 
   /** Advances to the next nonempty slot and sorts its events. */

@@ -3,8 +3,8 @@
 import type { Body } from '../../api/message.js';
 import type { SimulatedEvent } from './events.js';
 
-/** Why a message was not received: a partition, random loss, corruption, or a receiver that was down. */
-export type Loss = 'cut' | 'dropped' | 'damaged' | 'down';
+/** Why a message was not received: a partition, random loss, corruption, a connection reset, or a receiver that was down. */
+export type Loss = 'cut' | 'dropped' | 'damaged' | 'reset' | 'down';
 
 /** A message in a simulation. Times are virtual nanoseconds. */
 export interface TracedMessage {

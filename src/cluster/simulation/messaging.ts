@@ -1,6 +1,6 @@
 // Turns client requests and node messages into events on the timeline.
 
-import type { RequestResult } from '../../api/cluster.js';
+import { CLIENTS, type Link, type RequestResult } from '../../api/cluster.js';
 import type { Body } from '../../api/message.js';
 import { SequenceMap } from '../../base/sequence-map.js';
 import { NS_PER_MS } from './event-queue.js';
@@ -83,11 +83,11 @@ export class ClientRequests {
     this.#timeline.schedule(this.#delay(replies), replies, this.#receiveReply, body);
   }
 
-  /** Resets all client connections to a node whose process has exited. */
-  resetAll(node: string): void {
-    for (const [id, request] of this.#pending.entries()) {
-      if (request.node === node) this.#fail(id, 'reset');
-    }
+  /** Resets all client connections to a node, and returns the number of requests that fail. */
+  resetAll(node: string): number {
+    const broken = [...this.#pending.entries()].filter(([, request]) => request.node === node);
+    for (const [id] of broken) this.#fail(id, 'reset');
+    return broken.length;
   }
 
   // These actions are shared, to avoid allocating closures for every request.
@@ -164,6 +164,29 @@ export class NodeMessages {
       if (link.duplicates()) this.#transmit(group, link, body);
     }
   }
+
+  /**
+   * Implements `FaultPort.resetConnections`. Nodes have no connections here, so they only lose the messages in flight in
+   * both directions, and a reset counts only if there were any.
+   */
+  reset(links: readonly Link[]): void {
+    const { timeline, network, requests } = this.#carriers;
+    const inFlight = [...timeline.pending()].filter(({ group, body }) => group.link && body);
+    for (const [from, to] of new Map(links.map((link) => [[...link].sort().join(), link])).values()) {
+      const both = [network.link(from, to).faults, network.link(to, from).faults] as const;
+      const lost = both
+        .flatMap((faults) => [
+          ...faults.held,
+          ...inFlight.filter(({ group }) => group.link?.faults === faults),
+        ])
+        .filter(({ action }) => action !== this.#discard);
+      for (const event of lost) event.action = this.#discard;
+      const served = from === CLIENTS ? to : to === CLIENTS ? from : undefined;
+      both[0].counters.resets += served === undefined ? Number(lost.length > 0) : requests.resetAll(served);
+    }
+  }
+
+  readonly #discard = (event: SimulatedEvent): void => this.#carriers.messages?.lost(event, 'reset');
 
   /** Creates the event group for all messages from a node to one destination. */
   #groupFor(sender: SimulatedNode, to: string): EventGroup {

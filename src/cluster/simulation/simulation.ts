@@ -143,7 +143,7 @@ export class Simulation implements Cluster {
       const skew = plan.clocks[id] ?? { offsetMs: 0, driftPpm: 0 };
       this.#byName.set(id, new SimulatedNode(id, skew, world, startChecked, replicaOptions));
     }
-    this.faults = this.#createFaultPort();
+    this.faults = this.#createFaultPort(messages);
     this.monitor = createMonitor(this.#byName, this.#network);
   }
 
@@ -217,7 +217,7 @@ export class Simulation implements Cluster {
     this.#crashListeners.push(listener);
   }
 
-  #createFaultPort(): FaultPort {
+  #createFaultPort(messages: NodeMessages): FaultPort {
     const timeline = this.#timeline;
     const each = (ids: readonly string[], action: (node: SimulatedNode) => void): void => {
       for (const id of ids) action(this.#node(id));
@@ -235,6 +235,7 @@ export class Simulation implements Cluster {
       partition: (links) => changeLinks(links, { cut: true }),
       heal: (links) => changeLinks(links, { cut: false }),
       impair: changeLinks,
+      resetConnections: (links) => messages.reset(links),
       kill: (ids, unsynced) => each(ids, (node) => this.#kill(node, unsynced)),
       losePower: (ids, failure) =>
         each(ids, (node) => {

@@ -49,6 +49,11 @@ export class Timeline {
     return this.#checkpoints;
   }
 
+  /** Returns the future events, including canceled ones, in no particular order. */
+  pending(): Iterable<SimulatedEvent> {
+    return this.#queue.all();
+  }
+
   /**
    * Schedules an event `delayNs` from now.
    * @param incarnation the incarnation of the node that the event is meant for

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { AdminPort, FaultPort, Link } from '../../../src/api/cluster.js';
+import { type AdminPort, CLIENTS, type FaultPort, type Link } from '../../../src/api/cluster.js';
 import type { StartReplica } from '../../../src/api/host.js';
 import { Simulation, type SimulationPlan } from '../../../src/cluster/simulation/simulation.js';
-import { clog, loss, slowLink } from '../../../src/nemesis/links.js';
+import { clog, loss, reset, slowLink } from '../../../src/nemesis/links.js';
 import { calmPlan } from './calm-plan.js';
 
 const plan: SimulationPlan = { ...calmPlan, network: { ...calmPlan.network, reordering: false } };
@@ -109,6 +109,40 @@ describe('a clogged link', () => {
     const lost = upTo100.filter((number) => !numbers(deliveries, 'n2').includes(number));
     expect(lost.length).toBeGreaterThan(45);
     expect(lost).toEqual(Array.from({ length: lost.length }, (_, index) => (lost[0] as number) + index));
+  });
+});
+
+describe('a connection reset', () => {
+  const slow = { minLatencyMs: 25, meanLatencyMs: 0 };
+  const lostTo = (deliveries: readonly Delivery[], node: string): number[] =>
+    upTo100.filter((number) => !numbers(deliveries, node).includes(number));
+
+  test('loses the messages in flight in both directions, each time until it is healed', async () => {
+    const links: Link[] = [['n2', 'n1']];
+    const { deliveries } = await listen(
+      during((port) => reset.inject(port, { links, periodMs: 251 })),
+      slow,
+    );
+    // The resets are at 300 ms, before the message of that instant is sent, and at 551 ms.
+    expect(lostTo(deliveries, 'n2')).toEqual([28, 29, 53, 54, 55]);
+    expect(lostTo(deliveries, 'n3')).toEqual([]);
+  });
+
+  test('loses the messages that a clogged link holds', async () => {
+    const { deliveries } = await listen((faults, after) => {
+      after(300, () => void faults.impair(link, { clogged: 'at-once' }));
+      after(345, () => void faults.resetConnections?.(link));
+      after(700, () => void faults.impair(link, { clogged: false }));
+    }, slow);
+    expect(lostTo(deliveries, 'n2')).toEqual([28, 29, 30, 31, 32, 33, 34]);
+  });
+
+  test.each([510, 540])('fails a request that is in flight at %d ms', async (atMs) => {
+    const { repliedAt } = await listen(
+      (faults, after) => after(atMs, () => void faults.resetConnections?.([[CLIENTS, 'n2']])),
+      slow,
+    );
+    expect(Object.keys(repliedAt)).toEqual(plan.nodes.filter((node) => node !== 'n2'));
   });
 });
 

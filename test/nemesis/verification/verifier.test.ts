@@ -81,6 +81,7 @@ describe.each<[Scripted, FaultEffect['measured'], keyof FaultPort, string]>([
     'impair',
     'traffic-unaffected',
   ],
+  [{ kind: 'reset', links, periodMs: 20 }, { resets: some }, 'resetConnections', 'traffic-unaffected'],
   [kill, { killed: 1 }, 'kill', 'still-running'],
   [pause, { paused: 1 }, 'pause', 'still-running'],
   [jump, { skewMs: 200 }, 'setClock', 'clock-unchanged'],

@@ -1,3 +1,4 @@
+import { createSocket } from 'node:dgram';
 import { createServer, type Server } from 'node:net';
 
 /**
@@ -18,8 +19,8 @@ export interface ClaimedPorts {
 }
 
 /**
- * Claims distinct free ports on 127.0.0.1 until they are released or this process exits. Unrelated programs can still
- * take them, so callers must be prepared to retry.
+ * Claims distinct ports on 127.0.0.1 that are free for TCP and UDP, until they are released or this process exits.
+ * Unrelated programs can still take them, so callers must be prepared to retry.
  * @throws Error if there are not enough free ports
  */
 export async function claimPorts(count: number): Promise<ClaimedPorts> {
@@ -36,7 +37,7 @@ export async function claimPorts(count: number): Promise<ClaimedPorts> {
       const probe = await listen(port);
       if (!probe) continue;
       await new Promise((closed) => probe.close(closed));
-      ports.push(port);
+      if (await isFreeForUdp(port)) ports.push(port);
     }
   }
   if (ports.length === count) return { ports, release };
@@ -51,5 +52,13 @@ function listen(port: number): Promise<Server | undefined> {
     server.unref();
     server.once('error', () => resolve(undefined));
     server.listen({ port, host: '127.0.0.1', exclusive: true }, () => resolve(server));
+  });
+}
+
+function isFreeForUdp(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = createSocket('udp4');
+    socket.once('error', () => socket.close(() => resolve(false)));
+    socket.bind({ port, address: '127.0.0.1', exclusive: true }, () => socket.close(() => resolve(true)));
   });
 }

@@ -1,4 +1,4 @@
-// The faults of a directed link, and a model of how TCP reacts to them.
+// The faults of a directed link, and a model of how TCP and UDP react to them.
 
 import { linkLatency } from '../../real/latency.js';
 import type { LinkChange } from '../../real/runtime.js';
@@ -6,6 +6,8 @@ import { afterChange, isSlowed, type LinkState, type Traffic } from '../link-sta
 
 /** The maximum extra delay of data that a clogged link releases in `spread` mode. */
 const SPREAD_MS = 20;
+/** A clogged link drops datagrams beyond this number, like a full queue. */
+const MAX_HELD = 10_000;
 /** The initial retransmission timeout. As in TCP, it doubles with every retry. */
 const INITIAL_RETRY_MS = 200;
 /** The cap on the retransmission timeout, so that a connection recovers within a second after its link heals. */
@@ -58,6 +60,16 @@ export class LinkCondition {
   /** Draws whether data that is sent now is lost. */
   loses(): boolean {
     return this.isPartitioned || Math.random() < (this.#state.loss ?? 0);
+  }
+
+  /** Calls `deliver` when a datagram that is sent now arrives, unless it is lost. Datagrams may overtake each other. */
+  carryDatagram(deliver: () => void): void {
+    const arrive = (): void => (this.isPartitioned ? void this.traffic.dropped++ : deliver());
+    this.countSent();
+    if (this.isTransparent) deliver();
+    else if (this.loses() || this.#waiting.size >= MAX_HELD) this.traffic.dropped++;
+    else if (this.isClogged) this.whenReleased((delayMs) => setTimeout(arrive, delayMs));
+    else setTimeout(arrive, this.drawDelayMs());
   }
 
   /** Calls `release` with a delay when the link is unclogged. Returns a function that cancels this. */

@@ -3,18 +3,20 @@
 // Each node, and the clients as a group, reach every other node at a distinct address. A TCP proxy (a relay) listens
 // there, so it knows which link a connection uses. Relays preserve TCP's guarantees: faults delay bytes or reset a
 // connection, but never lose, duplicate or reorder them. A connection to a node that is down is refused, not accepted.
+// The same addresses also relay UDP.
 //
-// Reading order: this file, relay.ts, link.ts, claim-ports.ts, bypasses.ts. relays.ts and relay-process.ts run all this in a separate
-// process.
+// Reading order: this file, relay.ts, datagrams.ts, link.ts, claim-ports.ts, bypasses.ts. relays.ts and relay-process.ts
+// run all this in a separate process.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS, type Link, unknownNodeError } from '../../../api/cluster.js';
 import type { LinkCounters } from '../../../api/monitor.js';
 import type { Address } from '../../../base/address.js';
 import { connectionError } from '../../real/probes.js';
-import type { Addresses, LinkChange } from '../../real/runtime.js';
+import type { Addresses, LinkChange, Port } from '../../real/runtime.js';
 import { totalOf } from '../link-state.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
+import { DatagramRelays } from './datagrams.js';
 import { LinkCondition } from './link.js';
 import { Relay } from './relay.js';
 
@@ -30,7 +32,7 @@ export function lookUp(book: AddressBook, viewer: string, node: string): Address
   return addresses;
 }
 
-/** One port of a node, with the relays in front of it. */
+/** One TCP port of a node, with the relays in front of it. */
 interface Listener {
   readonly target: Address;
   readonly relays: readonly Relay[];
@@ -41,22 +43,26 @@ export class RelayNetwork {
   readonly book: AddressBook;
   readonly #nodes: readonly string[];
   readonly #claim: ClaimedPorts;
+  readonly #datagrams: DatagramRelays;
   readonly #links = new Map<string, LinkCondition>();
   readonly #listeners = new Map<string, readonly Listener[]>();
   /** For each node that is up, a controller that is aborted when it goes down. */
   readonly #up = new Map<string, AbortController>();
 
-  private constructor(nodes: readonly string[], ports: readonly string[], claim: ClaimedPorts) {
+  private constructor(nodes: readonly string[], ports: readonly Port[], claim: ClaimedPorts) {
     this.#nodes = nodes;
     this.#claim = claim;
     const free = [...claim.ports];
     const allocate = (): Addresses =>
-      Object.fromEntries(ports.map((port) => [port, { host: '127.0.0.1', port: free.pop() as number }]));
+      Object.fromEntries(ports.map(({ name }) => [name, { host: '127.0.0.1', port: free.pop() as number }]));
     const viewers = [...nodes, CLIENTS];
     this.book = new Map(viewers.map((viewer) => [viewer, new Map(nodes.map((node) => [node, allocate()]))]));
+    this.#datagrams = new DatagramRelays(this.book, (from, to) => this.#link(from, to));
+    const tcpPorts = ports.filter(({ isUdpOnly }) => !isUdpOnly);
     for (const node of nodes) {
       const others = viewers.filter((viewer) => viewer !== node);
-      const listeners = Object.entries(this.addresses(node, node)).map(([port, target]) => {
+      const listeners = tcpPorts.map(({ name: port }) => {
+        const target = this.addresses(node, node)[port] as Address;
         const relays = others.map((viewer) => {
           const route = { target, forward: this.#link(viewer, node), backward: this.#link(node, viewer) };
           return new Relay(this.addresses(viewer, node)[port] as Address, route);
@@ -67,12 +73,12 @@ export class RelayNetwork {
     }
   }
 
-  /**
-   * Claims ports and creates the relays.
-   * @param ports the names of each node's ports
-   */
-  static async create(nodes: readonly string[], ports: readonly string[]): Promise<RelayNetwork> {
-    return new RelayNetwork(nodes, ports, await claimPorts((nodes.length + 1) * nodes.length * ports.length));
+  /** Claims ports and creates the relays. */
+  static async create(nodes: readonly string[], ports: readonly Port[]): Promise<RelayNetwork> {
+    const claim = await claimPorts((nodes.length + 1) * nodes.length * ports.length);
+    const network = new RelayNetwork(nodes, ports, claim);
+    await network.#datagrams.open();
+    return network;
   }
 
   /** Returns the addresses at which a viewer reaches a node. */
@@ -103,6 +109,10 @@ export class RelayNetwork {
     for (const link of links) this.#link(...link).change(change);
   }
 
+  reset(links: readonly Link[]): void {
+    for (const link of links) for (const relay of this.#relays) relay.reset(this.#link(...link));
+  }
+
   counters(links: readonly Link[]): LinkCounters {
     return totalOf(
       'segments',
@@ -113,8 +123,13 @@ export class RelayNetwork {
   /** Closes all connections and releases the ports. */
   stop(): void {
     for (const up of this.#up.values()) up.abort();
-    for (const { relays } of [...this.#listeners.values()].flat()) for (const relay of relays) relay.stop();
+    for (const relay of this.#relays) relay.stop();
+    this.#datagrams.stop();
     this.#claim.release();
+  }
+
+  get #relays(): Relay[] {
+    return [...this.#listeners.values()].flat().flatMap(({ relays }) => relays);
   }
 
   #listenersOf(node: string): readonly Listener[] {

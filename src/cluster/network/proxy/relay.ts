@@ -107,12 +107,18 @@ interface Route {
   readonly backward: LinkCondition;
 }
 
+/** A proxied connection. */
+interface Connection {
+  /** Resets both sockets and returns true, if the connection is established. */
+  reset(): boolean;
+  destroy(): void;
+}
+
 /**
  * Proxies an accepted connection, dialing the target once a handshake could cross both links.
  * @param onClose called when both sockets have closed
- * @returns a function that destroys both sockets
  */
-function proxy(client: Socket, { target, forward, backward }: Route, onClose: () => void): () => void {
+function proxy(client: Socket, { target, forward, backward }: Route, onClose: () => void): Connection {
   let upstream: Socket | undefined;
   let pipes: readonly Pipe[] = [];
   const dial = (): void => {
@@ -142,11 +148,21 @@ function proxy(client: Socket, { target, forward, backward }: Route, onClose: ()
   backward.countSent();
   if (forward.isTransparent && backward.isTransparent) dial();
   else handshake.send(forward.drawDelayMs() + backward.drawDelayMs());
-  return () => {
-    handshake.stop();
-    for (const pipe of pipes) pipe.stop();
-    client.destroy();
-    upstream?.destroy();
+  return {
+    reset() {
+      const sockets = [client, upstream as Socket];
+      // A socket cannot be reset while it is shutting down.
+      if (pipes.length === 0 || sockets.some(({ writable }) => !writable)) return false;
+      for (const pipe of pipes) pipe.stop();
+      for (const socket of sockets) socket.resetAndDestroy();
+      return true;
+    },
+    destroy() {
+      handshake.stop();
+      for (const pipe of pipes) pipe.stop();
+      client.destroy();
+      upstream?.destroy();
+    },
   };
 }
 
@@ -154,8 +170,7 @@ function proxy(client: Socket, { target, forward, backward }: Route, onClose: ()
 export class Relay {
   readonly #address: Address;
   readonly #route: Route;
-  /** For each open connection, a function that destroys it. */
-  readonly #connections = new Set<() => void>();
+  readonly #connections = new Set<Connection>();
   #server: Server | undefined;
 
   constructor(address: Address, route: Route) {
@@ -167,8 +182,8 @@ export class Relay {
   open(): Promise<void> {
     if (this.#server) return Promise.resolve();
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (client) => {
-      const destroy = proxy(client, this.#route, () => this.#connections.delete(destroy));
-      this.#connections.add(destroy);
+      const connection = proxy(client, this.#route, () => this.#connections.delete(connection));
+      this.#connections.add(connection);
     });
     this.#server = server;
     return new Promise((resolve, reject) => {
@@ -177,6 +192,12 @@ export class Relay {
       // The relay may be closed before it is listening.
       server.once('close', resolve);
     });
+  }
+
+  /** Resets all established connections, if this is one of the route's links. */
+  reset(link: LinkCondition): void {
+    if (link !== this.#route.forward && link !== this.#route.backward) return;
+    for (const connection of this.#connections) if (connection.reset()) link.traffic.resets++;
   }
 
   /** Refuses new connections, like a machine whose server is down. Open connections are unaffected. */
@@ -188,6 +209,6 @@ export class Relay {
   /** Refuses new connections and destroys the open ones. */
   stop(): void {
     this.close();
-    for (const destroy of this.#connections) destroy();
+    for (const connection of this.#connections) connection.destroy();
   }
 }

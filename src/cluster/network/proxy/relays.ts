@@ -8,15 +8,14 @@ import type { LinkCounters } from '../../../api/monitor.js';
 import { compiledFile } from '../../../base/compiled-file.js';
 import { PendingRequests } from '../../real/pending-requests.js';
 import { describeExit } from '../../real/process-control.js';
-import type { Addresses, LinkChange, Network } from '../../real/runtime.js';
+import type { Addresses, LinkChange, Network, Port } from '../../real/runtime.js';
 import { findBypasses } from './bypasses.js';
 import { type AddressBook, lookUp, type RelayNetwork } from './relay-network.js';
 
 /** The first message to the relay process. */
 export interface RelayConfig {
   readonly nodes: readonly string[];
-  /** The names of each node's ports. */
-  readonly ports: readonly string[];
+  readonly ports: readonly Port[];
 }
 
 /** The first message from the relay process. */
@@ -25,7 +24,7 @@ export type RelayGreeting = { readonly book: AddressBook } | { readonly error: s
 /** A remote call of a `RelayNetwork` method. */
 export interface RelayRequest {
   readonly id: number;
-  readonly method: 'up' | 'down' | 'change' | 'counters';
+  readonly method: 'up' | 'down' | 'change' | 'reset' | 'counters';
   readonly args: readonly unknown[];
 }
 
@@ -103,6 +102,10 @@ export class Relays implements Network {
 
   change(links: readonly Link[], change: LinkChange): Promise<void> {
     return this.#call('change', links, change);
+  }
+
+  reset(links: readonly Link[]): Promise<void> {
+    return this.#call('reset', links);
   }
 
   counters(links: readonly Link[]): Promise<LinkCounters | undefined> {

@@ -39,6 +39,7 @@ export const maelstromNodes: ForeignNodes = {
   checkPrerequisites: ({ bin }) => void findExecutable(String(bin)),
   unsupported: () => ({
     corrupt: 'the protocol has no checksums, so a node could not detect a corrupted message',
+    reset: 'Maelstrom nodes have no connections',
     clock: 'local processes share this machine’s clock',
     power: 'the page cache keeps the unsynced writes of a killed process',
     diskFull: 'local processes share this machine’s disk',

@@ -6,7 +6,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import type { OpenClient } from '../../../api/client-functions.js';
 import { CLIENTS, type Cluster } from '../../../api/cluster.js';
-import { type NodeAddress, type ServerContext, type ServerDefinition, toArgv } from '../../../api/server.js';
+import {
+  type NodeAddress,
+  portsOf,
+  type ServerContext,
+  type ServerDefinition,
+  toArgv,
+} from '../../../api/server.js';
 import { NodeStartError } from '../../real/errors.js';
 import { connectionError, measureRoundTrip } from '../../real/probes.js';
 import type {
@@ -85,15 +91,13 @@ class ServerProgram implements Program {
 
   constructor(options: ServerOptions, context: ClusterContext) {
     const { definition, image = definition.image, version = definition.versions?.[0] } = options;
-    const { ports = ['main'], dockerfile, packages, dataDir, command } = definition;
+    const { dockerfile, packages, dataDir, command } = definition;
     this.#options = options;
     this.#definition = definition;
     this.#context = context;
     this.#cwd = resolve(definition.cwd ?? options.cwd);
     this.startTimeoutMs = definition.startTimeoutMs ?? DEFAULT_START_TIMEOUT_MS;
-    this.ports = Array.isArray(ports)
-      ? ports.map((name: string) => ({ name }))
-      : Object.entries(ports).map(([name, number]) => ({ name, number: number as number }));
+    this.ports = portsOf(definition);
     const files = { workDir: this.#cwd, copiesWorkDir: command !== undefined, dataDir };
     this.container = { image, dockerfile, version, packages, ...files };
   }

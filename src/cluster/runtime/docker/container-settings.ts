@@ -16,7 +16,7 @@ const STOP_SIGNAL = 'SIGKILL';
 const HOLDER_CAPABILITIES = [
   // To filter packets, and to check that clients can reach the server's port.
   ...['NET_ADMIN', 'NET_BIND_SERVICE'],
-  // To signal the server's processes, see their files and skew their clocks, whoever they run as.
+  // To signal the server's processes, see their files, skew their clocks and reset their connections, whoever they run as.
   ...['KILL', 'SYS_PTRACE'],
   // To back up, restore and corrupt the server's files.
   ...['DAC_OVERRIDE', 'CHOWN', 'FOWNER', 'FSETID'],
@@ -37,6 +37,7 @@ export interface ContainerSpec {
   /** The user to run the server as. Default: the image's. */
   readonly user: string | undefined;
   readonly ports: readonly number[];
+  readonly hasUdpOnlyPorts: boolean;
   /** The image's data directory, if it has its own. */
   readonly dataDir: string | undefined;
   /** The memory limit, excluding the disk. */
@@ -64,8 +65,9 @@ function commonHostConfig({ name, memoryMb, diskMb }: ContainerSpec): HostConfig
 export function holderSettings(spec: ContainerSpec): ContainerCreateOptions {
   const { id, name, labels, network, holderImage, ports, hasFaultyDisk } = spec;
   const isPublished = network.reach === 'published-port';
+  const protocols = spec.hasUdpOnlyPorts ? ['tcp', 'udp'] : ['tcp'];
   const forEachPort = <Value>(value: Value): Record<string, Value> =>
-    Object.fromEntries(ports.map((port) => [`${port}/tcp`, value]));
+    Object.fromEntries(ports.flatMap((port) => protocols.map((protocol) => [`${port}/${protocol}`, value])));
   return {
     name: `${name}-holder`,
     Hostname: id,

@@ -82,6 +82,7 @@ export class DockerRuntime implements Runtime {
       hasFaultyDisk: needs.some(
         (need) => need === 'power' || need === 'fsync' || (need === 'diskFull' && !diskMb),
       ),
+      hasUdpOnlyPorts: ports.some(({ isUdpOnly }) => isUdpOnly),
       skewsClock: needs.includes('clock'),
     };
     this.#containers = new Map(

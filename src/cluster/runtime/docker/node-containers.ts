@@ -149,19 +149,23 @@ export class NodeContainers {
     const host = NetworkSettings.Networks[network.name]?.IPAddress ?? '';
     if (host === '') throw new DockerError(`The engine assigned no address to the container of ${id}.`);
     const direct = (port: number): Address => ({ host, port });
-    const published = (port: number): Address => ({
+    const published = (port: number, protocol = 'tcp'): Address => ({
       host: '127.0.0.1',
-      port: Number(NetworkSettings.Ports[`${port}/tcp`]?.[0]?.HostPort),
+      port: Number(NetworkSettings.Ports[`${port}/${protocol}`]?.[0]?.HostPort),
     });
     const outside = network.reach === 'published-port' ? published : direct;
-    const byName = (addressOf: (port: number) => Address): Record<string, Address> =>
+    const byName = (addressOf: (port: number, protocol: string) => Address): Record<string, Address> =>
       Object.fromEntries(
-        this.#program.ports.map((port, index) => [port.name, addressOf(ports[index] as number)]),
+        this.#program.ports.map((port, index) => [
+          port.name,
+          addressOf(ports[index] as number, port.isUdpOnly ? 'udp' : 'tcp'),
+        ]),
       );
     const [first = 0] = ports;
     await agent.service('holder').greet(first, name);
     await requireReachable(outside(first), name);
-    return { host, inside: byName(direct), outside: byName(outside) };
+    const tcpPorts = ports.filter((_, index) => !this.#program.ports[index]?.isUdpOnly);
+    return { host, tcpPorts, inside: byName(direct), outside: byName(outside) };
   }
 
   #createNode(agent: AgentChannel, dataDir: string): ProcessNode {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS, type ClockSetting, type Link } from '../../../api/cluster.js';
 import type { Command, ExistingNode, FaultCommands, VerifyCommands } from '../../../api/existing.js';
 import { formatAddress } from '../../../base/address.js';
+import { LinkStates } from '../../network/link-state.js';
 import { ExistingClusterError } from '../../real/errors.js';
 import { connectionError } from '../../real/probes.js';
 import type { RealTime } from '../../real/real-time.js';
@@ -50,8 +51,7 @@ export class CommandFaults {
   /** For each killed node, when it was first seen to refuse connections, by `performance.now()`. */
   readonly #downSince = new Map<string, number>();
   readonly #options: CommandFaultsOptions;
-  /** Partitioned client links. They are emulated here, because a real one could also block the commands. */
-  readonly #blockedClientLinks = new Set<string>();
+  readonly #links = new LinkStates();
   /** The argument with which each fault was last injected, by ID. */
   readonly #subjects = new Map<string, Subject>();
   #isStopping = false;
@@ -87,20 +87,21 @@ export class CommandFaults {
   /** Implements `Network.change`. */
   async changeLinks(links: readonly Link[], { cut }: LinkChange): Promise<void> {
     if (cut === undefined) throw new Error('The links of an existing cluster can only be partitioned.');
-    const changes = links.map(async ([from, to]) => {
-      if (from === CLIENTS || to === CLIENTS)
-        this.#blockedClientLinks[cut ? 'add' : 'delete'](`${from} ${to}`);
-      else
-        await this.#enqueue(to, () =>
-          cut ? this.#inject('partition', to, from) : this.#undo('partition', to, from),
-        );
+    const changes = links.map(async (link) => {
+      const [from, to] = link;
+      const { partitions } = this.#links.change(link, { cut });
+      // Partitions of client links are emulated, because a real one could also block the commands.
+      if (link.includes(CLIENTS)) return;
+      await this.#enqueue(to, () =>
+        partitions ? this.#inject('partition', to, from) : this.#undo('partition', to, from),
+      );
     });
     await Promise.all(changes);
   }
 
   /** Returns whether a link to or from the clients is partitioned. */
   isBlocked(...link: Link): boolean {
-    return this.#blockedClientLinks.has(link.join(' '));
+    return Boolean(this.#links.get(link).partitions);
   }
 
   /** Implements `FaultMonitor.confirm`. */

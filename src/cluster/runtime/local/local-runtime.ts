@@ -152,7 +152,7 @@ export class LocalRuntime implements Runtime {
 
   async create(context: ClusterContext, program: Program): Promise<Deployment> {
     const { nodes, time, dir } = context;
-    const config = { nodes, ports: program.ports.map(({ name }) => name) };
+    const config = { nodes, ports: program.ports };
     const network =
       program.network ?? (this.#relays = await Relays.start(config, (error) => time.fail(error)));
     this.#data = join(dir, 'nodes');

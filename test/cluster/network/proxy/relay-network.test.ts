@@ -22,7 +22,7 @@ interface Served {
 
 /** Starts a node that passes each connection to `serve`, and returns it with its client address. */
 async function served(serve: (socket: Socket) => void): Promise<Served> {
-  const network = await RelayNetwork.create(['n1'], ['main']);
+  const network = await RelayNetwork.create(['n1'], [{ name: 'main' }]);
   const accepted: Socket[] = [];
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     socket.on('error', () => {});

@@ -76,6 +76,7 @@ test('each fault is injected once and undone once, however faults overlap', asyn
   await faults.partition([['a', 'b']]);
   await faults.partition([['a', 'b']]);
   await faults.heal([['a', 'b']]);
+  expect(calls()).toEqual(['partition a b']);
   await faults.heal([['a', 'b']]);
   await faults.pause(['a']);
   await faults.kill(['a'], 'kept');

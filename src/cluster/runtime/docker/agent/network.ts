@@ -1,4 +1,5 @@
 // Network faults inside a container: nftables counts and drops packets, and marks those that `late-packets.c` delays.
+// `reset-connections.c` resets connections.
 //
 // Each lane (see ../../../network/packet-filter.ts) has a chain, whose rules change with its faults, and named counters,
 // which outlive the rules. There is no connection tracking, so faults also affect established connections.
@@ -50,7 +51,7 @@ export function laneRules(lane: number, state: LinkState): string[] {
 function initialRules(peers: readonly string[], ports: readonly number[]): string[] {
   const [requests, responses] = [peers.length, peers.length + 1];
   const notPeers = `!= { ${peers.join(', ')} }`;
-  const served = `{ ${ports.join(', ')} }`;
+  const served = `{ ${[...new Set(ports)].join(', ')} }`;
   const inbound = `add rule ${TABLE} input iif != lo ip saddr ${notPeers}`;
   const outbound = `add rule ${TABLE} output oif != lo ip daddr ${notPeers}`;
   return [
@@ -88,10 +89,15 @@ interface CounterList {
 /** The packet filter of this network namespace. */
 export class ContainerFilter implements PacketFilter {
   #lanes: readonly LinkState[] = [];
+  #peers: readonly string[] = [];
   #delayer: ImageTool | undefined;
+  #resetter: ImageTool | undefined;
+  /** The number of connections that were reset, by lane. */
+  readonly #resets: number[] = [];
 
   async install(peers: readonly string[], ports: readonly number[]): Promise<void> {
     await run('nft', ['-f', '-'], initialRules(peers, ports));
+    this.#peers = peers;
     this.#lanes = Array.from({ length: peers.length + 2 }, () => ({}));
   }
 
@@ -118,12 +124,25 @@ export class ContainerFilter implements PacketFilter {
     await this.#delayer(latencies.map(({ minMs, maxMs }) => `${minMs} ${maxMs}`).join(' '));
   }
 
+  async reset(lanes: readonly number[]): Promise<void> {
+    const failure =
+      'Cannot reset connections: this needs the system call pidfd_getfd (Linux 5.6 and Docker 20.10).';
+    this.#resetter ??= await startImageTool('reset-connections', this.#peers, failure);
+    for (const lane of lanes)
+      this.#resets[lane] = (this.#resets[lane] ?? 0) + Number(await this.#resetter(String(lane)));
+  }
+
   async counters(): Promise<readonly Traffic[]> {
     const { nftables } = JSON.parse(await run('nft', ['-j', `list counters table ${TABLE}`])) as CounterList;
     const packets = new Map(nftables.map(({ counter }) => [counter?.name, counter?.packets]));
     return this.#lanes.map((_, lane) => {
       const read = (counter: string): number => packets.get(`${counter}${lane}`) as number;
-      return { sent: read('sent'), dropped: read('dropped'), delayed: read('delayed'), resets: 0 };
+      return {
+        sent: read('sent'),
+        dropped: read('dropped'),
+        delayed: read('delayed'),
+        resets: this.#resets[lane] ?? 0,
+      };
     });
   }
 

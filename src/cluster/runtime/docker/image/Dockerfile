@@ -1,6 +1,6 @@
 # The image of a node's holder: Node.js for the agent, nftables for partitions, and the tools that start the server, skew
-# its clock, break its disk and delay its packets. iptables feeds the packet queue, because nft cannot do that on every
-# kernel. It is also the image of replicas, and of servers that name no other.
+# its clock, break its disk, delay its packets and reset its connections. iptables feeds the packet queue, because nft
+# cannot do that on every kernel. It is also the image of replicas, and of servers that name no other.
 FROM debian:trixie-slim AS compiler
 RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev libfuse3-dev
 
@@ -18,6 +18,7 @@ RUN mkdir /out && compile() { gcc -static -s -O2 -D_FILE_OFFSET_BITS=64 -Wall -W
  && compile -o /out/launcher launcher.c \
  && compile -o /out/skew-clock skew-clock.c \
  && compile -o /out/faulty-disk faulty-disk*.c -lfuse3 \
+ && compile -o /out/reset-connections reset-connections.c \
  && compile -o /out/late-packets late-packets.c
 
 FROM base
