@@ -47,7 +47,7 @@ export const powerLoss: Fault<PowerLossFields> = {
         unsynced: weighted(['lost', 2], ['torn', 1], ['reordered', 1]),
         seed: anySeed,
         // The most data is at risk during an fsync.
-        call: weighted(['fsync', 7], ['write', 2], ['rename', 1], [undefined, 2]),
+        call: weighted(['fsync', 9], ['write', 1], ['rename', 1], [undefined, 1]),
         // Small numbers are reached in time, and still land on each step of a commit that makes several calls.
         nth: weighted([1, 8], [2, 4], [3, 3], [4, 1], [5, 1], [8, 1], [13, 1]),
       })

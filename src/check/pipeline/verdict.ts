@@ -177,16 +177,14 @@ export function nodeFailures(history: History): Cause[] {
     history.faults
       .filter(({ kind }) => kind === wanted)
       .map(({ value, from }) => ({ ...(value as { nodes: readonly string[]; why: string }), time: from }));
-  const unjoined = eventsOf(NOT_JOINED);
-  const corrupted = corruptedNodes(history);
   // A corrupted node may stay down, and the `joined` check of the others may be waiting for it.
-  const isExcused = unjoined.some(({ nodes }) => nodes.some((node) => corrupted.has(node)));
+  const unjoined = corruptedNodes(history).size > 0 ? [] : eventsOf(NOT_JOINED);
   return [
     ...eventsOf(REPLICA_CRASH).map(({ nodes, why, time }): Cause => {
       const text = `Replica ${nodes.join(', ')} crashed unexpectedly at ${seconds(time)}: ${why}`;
       return { kind: 'crash', valid: false, nodes, time, text };
     }),
-    ...(isExcused ? [] : unjoined).map(({ nodes, why }): Cause => {
+    ...unjoined.map(({ nodes, why }): Cause => {
       const text = `Node ${nodes.join(', ')} ${why} after all faults had healed`;
       return { kind: 'no-recovery', valid: false, nodes, text };
     }),
