@@ -82,7 +82,7 @@ export function describeDelays(delays: readonly FaultDelay[] = []): string | und
 
 /** Returns notes on a run that found nothing but may have tested less than it appears to. */
 export function impactNotes({ verdict, clusterKind }: RunRecord): string[] {
-  const { impact, evidence, valid } = verdict;
+  const { impact, evidence, valid, causes } = verdict;
   if (valid === false) return [];
   const { executed = 0, refusedByFollowers = 0 } = evidence ?? {};
   // The simulated stores without a leader are meant to stay available.
@@ -91,6 +91,7 @@ export function impactNotes({ verdict, clusterKind }: RunRecord): string[] {
   const observed = impact?.leaderChanges === 0 ? 'no outage and no leader change' : 'no outage';
   return present([
     isUndisturbed &&
+      !causes?.some(({ kind }) => kind === 'ineffective-fault') &&
       `The faults caused ${observed}, so failover may be untested. Try a longer --fault-duration or --time-limit.`,
     refusedByFollowers > executed / 4 &&
       clusterKind !== 'simulation' &&

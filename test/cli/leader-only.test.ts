@@ -61,7 +61,9 @@ test(
   'with redirects, the history records the leader and that it served every operation',
   { timeout: 60_000 },
   async () => {
-    const out = await run('--faults idle --fault-interval 500ms --fault-duration 200ms');
+    const out = await run(
+      '--faults idle --require-effect none --fault-interval 500ms --fault-duration 200ms',
+    );
     const { operations, leaders = [] } = await readHistory(join(cwd, 'store/latest/history.jsonl'));
     expect(new Set(operations.map(({ type, node }) => `${type} ${node}`))).toEqual(new Set(['ok n2']));
     expect(new Set(operations.map(({ redirectedFrom }) => redirectedFrom))).toEqual(

@@ -213,9 +213,12 @@ export function createExistingCluster(options: ExistingClusterOptions): Cluster 
       if (runtime.isBlocked(CLIENTS, node)) return timeOut();
       const qualified = keys.qualify(key as string | undefined, value as Value);
       cluster.request(client, node, { ...body, ...qualified }, timeoutMs, (result) => {
-        if (runtime.isBlocked(node, CLIENTS)) return timeOut();
         if (result.kind !== 'reply') return done(result);
         const completion = result.body['completion'] as Completion;
+        // A redirect may have led to a node from which clients are partitioned.
+        const { node: last = node } = completion;
+        if (runtime.isBlocked(last, CLIENTS) || (last !== node && runtime.isBlocked(CLIENTS, last)))
+          return timeOut();
         const plain = { ...completion, value: keys.unqualify(body.type, completion.value) };
         done({ kind: 'reply', body: { ...result.body, completion: plain } });
       });
