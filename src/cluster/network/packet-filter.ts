@@ -48,8 +48,6 @@ const ownerOf = ([from, to]: Link): string => (to === CLIENTS ? from : to);
 export class FilteredNetwork implements Network {
   readonly #nodes: ReadonlyMap<string, FilteredNode>;
   readonly #states = new LinkStates();
-  /** The readings that were requested since the last change in this tick. Each one runs a program, so they are shared. */
-  readonly #readings = new Map<string, Promise<readonly Traffic[]>>();
 
   constructor(nodes: ReadonlyMap<string, FilteredNode>) {
     this.#nodes = nodes;
@@ -68,7 +66,6 @@ export class FilteredNetwork implements Network {
 
   async change(links: readonly Link[], change: LinkChange): Promise<void> {
     if (change.corruption !== undefined) throw new Error('Packets between containers cannot be corrupted.');
-    this.#readings.clear();
     for (const link of links) this.#states.change(link, change);
     await Promise.all(
       [...new Set(links.map(ownerOf))].map((id) =>
@@ -78,7 +75,6 @@ export class FilteredNetwork implements Network {
   }
 
   async reset(links: readonly Link[]): Promise<void> {
-    this.#readings.clear();
     // A connection uses both directions. If both ends reset it, it might be counted twice.
     const pairs = [...new Map(links.map((link) => [JSON.stringify([...link].sort()), link])).values()];
     await Promise.all(
@@ -91,12 +87,12 @@ export class FilteredNetwork implements Network {
   }
 
   async counters(links: readonly Link[]): Promise<LinkCounters> {
+    const readings = new Map<string, Promise<readonly Traffic[]>>();
     const traffic = links.map(async (link) => {
       const id = ownerOf(link);
-      const lanes = await getOrInsert(this.#readings, id, () => this.#node(id).filter.counters());
+      const lanes = await getOrInsert(readings, id, () => this.#node(id).filter.counters());
       return lanes[this.#laneOf(link)] as Traffic;
     });
-    queueMicrotask(() => this.#readings.clear());
     return totalOf('packets', await Promise.all(traffic));
   }
 

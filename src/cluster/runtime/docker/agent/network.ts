@@ -5,12 +5,13 @@
 // which outlive the rules. There is no connection tracking, so faults also affect established connections.
 
 import { execFile } from 'node:child_process';
-import { isDeepStrictEqual } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
 import { isSlowed, type LinkState, type Traffic } from '../../../network/link-state.js';
 import type { PacketFilter } from '../../../network/packet-filter.js';
 import { type LinkLatency, linkLatency } from '../../../real/latency.js';
 import { connectionError } from '../../../real/probes.js';
 import { type ImageTool, startImageTool } from './image-tool.js';
+import { Nftables } from './nftables.js';
 
 const CONNECT_TIMEOUT_MS = 1_000;
 const TABLE = 'inet splitbrain';
@@ -18,13 +19,6 @@ const TABLE = 'inet splitbrain';
 const RESOLUTION = 1_000;
 /** The latency of a clogged link, which is longer than any run. */
 const CLOGGED: LinkLatency = { minMs: 1e9, maxMs: 1e9 };
-
-/** The iptables-restore script that hands marked packets to `late-packets`. */
-const QUEUE_RULES = [
-  '*filter',
-  ...['INPUT', 'OUTPUT'].map((chain) => `-A ${chain} -m mark ! --mark 0 -j NFQUEUE --queue-num 0`),
-  'COMMIT',
-];
 
 const latencyOf = (state: LinkState): LinkLatency => (state.clogged ? CLOGGED : linkLatency(state));
 
@@ -71,23 +65,17 @@ function initialRules(peers: readonly string[], ports: readonly number[]): strin
   ];
 }
 
-/** Runs a program with these lines as its input, and returns its output. */
-function run(program: string, args: readonly string[], lines: readonly string[] = []): Promise<string> {
-  return new Promise((resolve, reject) => {
-    const { stdin } = execFile(program, args, (error, stdout, stderr) =>
-      error ? reject(new Error(`${program} failed: ${stderr.trim() || error.message}`)) : resolve(stdout),
-    );
-    stdin?.on('error', () => {}).end(lines.map((line) => `${line}\n`).join(''));
-  });
-}
-
-/** The output of `nft -j list counters`. */
-interface CounterList {
-  readonly nftables: readonly { readonly counter?: { readonly name: string; readonly packets: number } }[];
+/** Hands marked packets to `late-packets`. This takes iptables, because nft cannot do it on every kernel. */
+async function queueMarkedPackets(): Promise<void> {
+  const rules = ['INPUT', 'OUTPUT'].map((chain) => `-A ${chain} -m mark ! --mark 0 -j NFQUEUE --queue-num 0`);
+  const restored = promisify(execFile)('iptables-restore', ['--noflush']);
+  restored.child.stdin?.on('error', () => {}).end(['*filter', ...rules, 'COMMIT', ''].join('\n'));
+  await restored;
 }
 
 /** The packet filter of this network namespace. */
 export class ContainerFilter implements PacketFilter {
+  readonly #nftables = new Nftables(TABLE);
   #lanes: readonly LinkState[] = [];
   #peers: readonly string[] = [];
   #delayer: ImageTool | undefined;
@@ -96,7 +84,7 @@ export class ContainerFilter implements PacketFilter {
   readonly #resets: number[] = [];
 
   async install(peers: readonly string[], ports: readonly number[]): Promise<void> {
-    await run('nft', ['-f', '-'], initialRules(peers, ports));
+    await this.#nftables.run(initialRules(peers, ports));
     this.#peers = peers;
     this.#lanes = Array.from({ length: peers.length + 2 }, () => ({}));
   }
@@ -104,12 +92,8 @@ export class ContainerFilter implements PacketFilter {
   async setFaults(lanes: readonly LinkState[]): Promise<void> {
     const latencies = lanes.map(latencyOf);
     if (!isDeepStrictEqual(latencies, this.#lanes.map(latencyOf))) await this.#delay(latencies);
-    const statements = lanes.flatMap((state, lane) => {
-      const rules = laneRules(lane, state);
-      return isDeepStrictEqual(rules, laneRules(lane, this.#lanes[lane] ?? {})) ? [] : rules;
-    });
-    // One script is one transaction, so no packet sees an empty chain.
-    if (statements.length > 0) await run('nft', ['-f', '-'], statements);
+    // In one transaction, no packet sees an empty chain.
+    await this.#nftables.run(lanes.flatMap((state, lane) => laneRules(lane, state)));
     this.#lanes = lanes;
   }
 
@@ -118,7 +102,7 @@ export class ContainerFilter implements PacketFilter {
       const failure = 'Cannot delay packets: the kernel lacks nfnetlink_queue (modprobe nfnetlink_queue).';
       [this.#delayer] = await Promise.all([
         startImageTool('late-packets', [String(latencies.length)], failure),
-        run('iptables-restore', ['--noflush'], QUEUE_RULES),
+        queueMarkedPackets(),
       ]);
     }
     await this.#delayer(latencies.map(({ minMs, maxMs }) => `${minMs} ${maxMs}`).join(' '));
@@ -133,8 +117,7 @@ export class ContainerFilter implements PacketFilter {
   }
 
   async counters(): Promise<readonly Traffic[]> {
-    const { nftables } = JSON.parse(await run('nft', ['-j', `list counters table ${TABLE}`])) as CounterList;
-    const packets = new Map(nftables.map(({ counter }) => [counter?.name, counter?.packets]));
+    const packets = await this.#nftables.run();
     return this.#lanes.map((_, lane) => {
       const read = (counter: string): number => packets.get(`${counter}${lane}`) as number;
       return {
