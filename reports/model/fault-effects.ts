@@ -77,7 +77,9 @@ export function summarizeEffects(faults: readonly FaultEvidence[]): string | und
 }
 
 /** Explains the kinds of faults that never had an effect or were refuted, unless the verdict's reasons already do. */
-export function ineffectiveNotes({ faults, causes = [] }: Verdict): string[] {
+export function ineffectiveNotes({ faults, causes }: Verdict): string[] {
+  // Verdicts of earlier versions have neither measurements nor causes.
+  if (faults.every(({ noEffect }) => !noEffect)) return [];
   const explained = causes.flatMap((cause) => (cause.kind === 'ineffective-fault' ? cause.fault : []));
   return present(
     faults

@@ -101,9 +101,9 @@ export const rollingRestart: Fault<RollingRestartFields> = {
 
 /**
  * The healing of each cluster's last rolling restart. The next one waits for it, so that only one node is ever down. Each
- * fault has its own port, so the cluster is identified by its timer function.
+ * fault has its own port, so the cluster is identified by a function that all of them share.
  */
-const lastHealing = new WeakMap<AdminPort['after'], Promise<void>>();
+const lastHealing = new WeakMap<object, Promise<void>>();
 
 function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingRestartFields): Heal {
   let isHealed = false;
@@ -132,7 +132,8 @@ function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingResta
       });
     });
   };
-  const previous = lastHealing.get(port.after);
+  const { after: cluster }: { readonly after: object } = port;
+  const previous = lastHealing.get(cluster);
   if (previous) afterStep(previous, 0, () => restart(0));
   else restart(0);
   return () => {
@@ -142,7 +143,7 @@ function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingResta
       downNode === undefined ? undefined : port.restart([downNode]),
     );
     const settled = healing?.catch(() => {});
-    if (settled) lastHealing.set(port.after, settled);
+    if (settled) lastHealing.set(cluster, settled);
     return healing;
   };
 }

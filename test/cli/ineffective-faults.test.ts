@@ -108,7 +108,7 @@ async function existingProject(obeysCommands: boolean, verify = ''): Promise<str
 
 async function run(cwd: string, words: string): Promise<Verdict> {
   const timing = '--time-limit 3s --fault-interval 600ms --fault-duration 1s --quiescence 0ms --rate 60';
-  const command = `test --target ./target.mjs --seed 7 --json --reporter none ${timing} ${words}`;
+  const command = `test --target ./target.mjs --seed 7 --fault-overlap 100% --json --reporter none ${timing} ${words}`;
   const { out, err } = await splitbrain(command.split(' '), { cwd });
   if (out === '') throw new Error(err);
   return JSON.parse(out) as Verdict;

@@ -69,7 +69,9 @@ describe.runIf(why === '')(`an existing cluster, over SSH${why && ` (${why})`}`,
 
   test('is tested with the faults of its commands, twice on the same data, and left as it was', async () => {
     writeFileSync(join(folder, 'deeds'), '');
-    const faulty = await run('--time-limit 3s --fault-interval 700ms --quiescence 200ms --rate 50 --seed 1');
+    const faulty = await run(
+      '--time-limit 3s --fault-interval 700ms --quiescence 200ms --rate 50 --fault-overlap 100% --seed 1',
+    );
     expect(faulty.code, `${faulty.out}\n${faulty.err}`).toBe(0);
     expect(faulty.err).toContain('staging on 3 nodes (existing)');
     const done = deeds();

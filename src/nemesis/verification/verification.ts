@@ -1,6 +1,8 @@
 // Verifies one occurrence of a fault. The fault receives a port that notes which primitives it calls, so built-in and
 // custom faults are verified in the same way.
 
+/* oxlint-disable typescript/unbound-method -- A port is a plain object of functions, which do not use `this`. */
+
 import { type AdminPort, CLIENTS, type DiskPort } from '../../api/cluster.js';
 import { isError } from '../../api/message.js';
 import type { Measured } from '../../api/monitor.js';

@@ -33,12 +33,12 @@ function scenario(kind: ClusterKind = 'existing', state?: ProcessState) {
     fault: (id = 'f') => verifier.portFor(id, primitives as unknown as AdminPort),
     wait: (ms: number): void => void (nowMs += ms),
     /** Sends requests to n1. Without a result, they stay pending. */
-    send(result?: RequestResult, count = 1): void {
+    send: (result?: RequestResult, count = 1): void => {
       const request = verifier.watch((_client, _node, _body, _timeoutMs, done) => result && done(result));
       for (let sent = 0; sent < count; sent++) request('c0', 'n1', { type: 'read' }, 1_000, () => {});
     },
     /** Returns the fault's measurements, or why it had no effect. */
-    conclude(id = 'f') {
+    conclude: (id = 'f') => {
       void verifier.beforeHealing(id, undefined);
       const effect = verifier.conclude({ id, kind: id }) as FaultEffect;
       return effect.none?.kind ?? effect.measured;

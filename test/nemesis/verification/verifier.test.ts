@@ -27,9 +27,7 @@ async function run(scripted: readonly Scripted[], { broken, custom, isUnmonitore
   const settings = { ...defaultSettings, target: 'single-leader', nodes: 3, faults: [], seed: '1' };
   const plan = {
     ...drawPlan({ ...settings, timeLimitMs: 1_500 }, builtIn),
-    faults: scripted.map(
-      (fault, index) => ({ id: `f${index}`, atMs: 600, durationMs: 500, ...fault }) as PlannedFault,
-    ),
+    faults: scripted.map((fault, index) => ({ id: `f${index}`, atMs: 600, durationMs: 500, ...fault })),
   };
   const target = builtIn.target(plan.target);
   const cluster = new Simulation(plan, target.start);
