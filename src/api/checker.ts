@@ -141,6 +141,11 @@ export interface Findings<Found extends FoundAnomaly = Anomaly> {
   readonly count?: number;
   /** The number of cases in which a violation would have been detected. */
   readonly checked: number;
+  /**
+   * The number of operations that led to a final state, if all of that state was checked. It can meet the minimum
+   * evidence in place of `checked`, which depends on the size of the state and does not grow with a longer run.
+   */
+  readonly covered?: number;
   /** Statistics about the whole history. */
   readonly facts?: Facts | undefined;
   /** Set if the absence of anomalies proves nothing; explains why. */
@@ -232,7 +237,7 @@ export function defineChecker<
 /** Converts a checker's findings to its result. A guarantee never holds without evidence, even if `minEvidence` is 0. */
 export function resultOf(
   { guarantee, what }: Checker,
-  { anomalies, count = anomalies.length, checked, facts, why, timedOut }: Findings<FoundAnomaly>,
+  { anomalies, count = anomalies.length, checked, covered = 0, facts, why, timedOut }: Findings<FoundAnomaly>,
   { minEvidence, maxAnomalies }: CheckSettings,
 ): CheckResult {
   const complete = anomalies.map((anomaly) => withDefaults(anomaly, guarantee));
@@ -246,7 +251,7 @@ export function resultOf(
   if (anomalies.length > 0 || count > 0) return { ...result, holds: false };
 
   const required = Math.max(1, minEvidence);
-  if (why === undefined && checked >= required) return { ...result, holds: true };
+  if (why === undefined && Math.max(checked, covered) >= required) return { ...result, holds: true };
 
   const gap: UnknownReason =
     checked < required ? { kind: 'too-little-evidence', required } : { kind: 'undecided' };

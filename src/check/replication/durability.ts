@@ -34,18 +34,24 @@ export const durability = defineRegisterChecker({
   find(registers) {
     const anomalies: Anomaly[] = [];
     let checked = 0;
+    let writes = 0;
+    let isComplete = true;
     const readsByRegister = finalReads(registers);
     for (const register of registers.byKey.values()) {
       const reads = [...inspectedVersions(registers, register), ...(readsByRegister.get(register) ?? [])];
-      if (reads.length === 0) continue;
-      for (const version of expectedSurvivors(register, reads)) {
+      const survivors = reads.length === 0 ? [] : expectedSurvivors(register, reads);
+      const acknowledged = register.versions.filter(({ write }) => write?.type === 'ok').length;
+      writes += acknowledged;
+      isComplete &&= acknowledged === 0 || survivors.length > 0;
+      for (const version of survivors) {
         checked += reads.length;
         if (reads.every((read) => lacks(read, version)))
           anomalies.push(impossibleReads(reads)[0] ?? lostWrite(version, reads));
       }
     }
     const missing = registers.inspections.length > 0 ? nodesNotInspected(registers) : [];
-    if (anomalies.length === 0 || missing.length === 0) return { anomalies, checked };
+    if (anomalies.length === 0 || missing.length === 0)
+      return { anomalies, checked, ...(isComplete && { covered: writes }) };
     const why = `${pluralize(anomalies.length, 'acknowledged write')} may be lost or may survive on ${missing.join(', ')}, which did not respond in the final phase.`;
     return { anomalies: [], checked, why };
   },

@@ -59,6 +59,18 @@ describe('durability', () => {
     expect(check(w(1, 'x', 1, 0, 5), r(1, 'x', 1, 10, 15))).toMatchObject({ holds: 'unknown' });
   });
 
+  it('holds with few final reads if they cover every key and enough writes', () => {
+    const writes = Array.from({ length: 10 }, (_, index) => w(1, 'x', index, 10 * index, 10 * index + 5));
+    const holds = (...drafts: readonly Draft[]) =>
+      durability.check(makeHistory(...drafts, final(r(2, 'x', 9, 200, 205))), {
+        ...settings,
+        minEvidence: 10,
+      }).holds;
+    expect(holds(...writes)).toBe(true);
+    expect(holds(...writes.slice(1))).toBe('unknown');
+    expect(holds(...writes, w(1, 'y', 1, 100, 105))).toBe('unknown');
+  });
+
   it('is unknown if a replica that may store the write did not respond', () => {
     const result = check(onNode('n2', w(1, 'x', 1, 0, 5)), inspect('n1', {}, 10, 15));
     expect(result.holds).toBe('unknown');
