@@ -132,7 +132,8 @@ function restartInTurn(port: AdminPort, { nodes, downMs, pauseMs }: RollingResta
       });
     });
   };
-  const { after: cluster }: { readonly after: object } = port;
+  // oxlint-disable-next-line typescript/unbound-method -- only its identity is used
+  const cluster = port.after;
   const previous = lastHealing.get(cluster);
   if (previous) afterStep(previous, 0, () => restart(0));
   else restart(0);

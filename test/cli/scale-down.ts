@@ -14,15 +14,17 @@ export function scaleDown(words: readonly string[]): string[] {
     (word, place) => !leftOut.includes(word) && !leftOut.includes(words[place - 1] ?? ''),
   );
   const seed = words.includes('--seed') ? [] : ['--seed', 'documentation'];
+  // A shortened run may end before the first fault of some kind.
+  const excuse = words.includes('--faults') ? ['--require-effect', 'none'] : [];
   switch (command) {
     case 'test':
       // A run that must show a violation keeps its full duration.
-      return [...kept, ...seed, ...(words.includes('--require') ? [] : ['--time-limit', '2s'])];
+      return [...kept, ...seed, ...(words.includes('--require') ? [] : ['--time-limit', '2s', ...excuse])];
     case 'torture':
       if (words.includes('--compare-quorums')) return [...kept, '--seeds', '2'];
       if (words.includes('--confirm')) return [...kept, '--seeds', '20'];
       // With sixteen seeds, each of sixteen shards gets one.
-      return [...kept, ...seed, '--seeds', words.includes('--shard') ? '16' : '2', ...quick];
+      return [...kept, ...seed, '--seeds', words.includes('--shard') ? '16' : '2', ...quick, ...excuse];
     case 'experiment':
       if (words.includes('--all')) return ['experiment'];
       return kept.length > 1 ? [...kept, '--seeds', '0'] : kept;
