@@ -172,7 +172,7 @@ export const minority: Fault<MinorityFields> = {
     how: z.enum(minorityModes),
     sparesClients: z.literal(true).optional(),
   }),
-  draw(nodes, quorum = nodes.length, _regions = undefined, _maxSkew = undefined, sparesClients = false) {
+  draw(nodes, quorum = nodes.length, _regions, _maxSkew, sparesClients) {
     const count = Math.max(0, nodes.length - quorum);
     return fc.record({
       nodes: fc.shuffledSubarray([...nodes], { minLength: count, maxLength: count }),

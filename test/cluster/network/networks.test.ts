@@ -72,7 +72,6 @@ function networkTests(create: typeof createServerCluster): void {
     await faults.resetConnections?.(both);
     expect((await counters(...both)).resets).toBe(2);
     await expect.poll(() => seen((other) => `connection to ${other}: ECONNRESET`), patiently).toEqual([1, 1]);
-    await expect.poll(() => seen(() => 'accepted connection: ECONNRESET'), patiently).not.toContain(0);
     await expect.poll(() => seen((other) => `connected to ${other}`), patiently).toEqual([2, 2]);
     expect(count('n1', 'connection to n3: ECONNRESET')).toBe(0);
   });

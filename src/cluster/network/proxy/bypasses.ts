@@ -6,7 +6,7 @@
 
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import type { Link } from '../../../api/cluster.js';
-import type { AddressBook } from './relay-network.js';
+import type { AddressBook } from './address-book.js';
 
 /** The state `TCP_ESTABLISHED`, which a connected UDP socket also has. */
 const ESTABLISHED = '01';

@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import type { Address } from '../../../base/address.js';
 import { whenAllSettled } from '../../../base/timeout.js';
 import type { LinkCondition } from './link.js';
-import type { AddressBook } from './relay-network.js';
+import type { AddressBook } from './address-book.js';
 
 /** A client may use a new socket for every request, so the least recently used mappings are closed beyond this number. */
 const MAX_MAPPINGS = 512;
@@ -33,7 +33,7 @@ export class DatagramRelays {
   /** The nodes' own ports, by number. */
   readonly #declared = new Map<number, Route>();
   readonly #relays = new Map<string, Socket>();
-  /** The sockets that stand in for undeclared ones, by route and source port, from least to most recently used. */
+  /** The sockets that represent undeclared ones, by route and source port, from least to most recently used. */
   readonly #mappings = new Map<string, Socket>();
   readonly #open = new Set<Socket>();
 
@@ -80,7 +80,7 @@ export class DatagramRelays {
     );
   }
 
-  /** Returns the socket that stands in for a source on a route. */
+  /** Returns the socket that represents a source on a route. */
   #mapping(route: Route, sender: string, { address: host, port }: RemoteInfo): Socket {
     const key = `${keyOf(route)} ${port}`;
     const relay = this.#relays.get(keyOf(route)) as Socket;

@@ -15,22 +15,13 @@ import type { Address } from '../../../base/address.js';
 import { connectionError } from '../../real/probes.js';
 import type { Addresses, LinkChange, Port } from '../../real/runtime.js';
 import { totalOf } from '../link-state.js';
+import { type AddressBook, lookUp } from './address-book.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
 import { DatagramRelays } from './datagrams.js';
 import { LinkCondition } from './link.js';
 import { Relay } from './relay.js';
 
 const POLL_MS = 10;
-
-/** The addresses at which each viewer (a node or `CLIENTS`) reaches each node. A node's own are those it listens on. */
-export type AddressBook = ReadonlyMap<string, ReadonlyMap<string, Addresses>>;
-
-/** Looks up the addresses at which a viewer reaches a node. */
-export function lookUp(book: AddressBook, viewer: string, node: string): Addresses {
-  const addresses = book.get(viewer)?.get(node);
-  if (!addresses) throw unknownNodeError(node, [...(book.get(CLIENTS)?.keys() ?? [])]);
-  return addresses;
-}
 
 /** One TCP port of a node, with the relays in front of it. */
 interface Listener {

@@ -10,7 +10,8 @@ import { PendingRequests } from '../../real/pending-requests.js';
 import { describeExit } from '../../real/process-control.js';
 import type { Addresses, LinkChange, Network, Port } from '../../real/runtime.js';
 import { findBypasses } from './bypasses.js';
-import { type AddressBook, lookUp, type RelayNetwork } from './relay-network.js';
+import { type AddressBook, lookUp } from './address-book.js';
+import type { RelayNetwork } from './relay-network.js';
 
 /** The first message to the relay process. */
 export interface RelayConfig {
