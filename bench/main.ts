@@ -3,6 +3,7 @@ import { againstPorcupineGroup } from './against-porcupine.js';
 import { bugsGroup } from './bugs.js';
 import { campaignGroup } from './campaign.js';
 import { commandsGroup } from './commands.js';
+import { faultsGroup } from './faults.js';
 import type { Group } from './group.js';
 import { guaranteesGroup } from './guarantees.js';
 import { porcupineGroup } from './porcupine.js';
@@ -17,6 +18,7 @@ import { transactionsGroup } from './transactions.js';
 const groups: Readonly<Record<string, Group>> = {
   start: startGroup,
   commands: commandsGroup,
+  faults: faultsGroup,
   campaign: campaignGroup,
   simulation: simulationGroup,
   porcupine: porcupineGroup,

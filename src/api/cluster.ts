@@ -264,6 +264,8 @@ export type Capability =
 /** The capabilities that a cluster lacks, each with the reason as a clause. */
 export type UnsupportedCapabilities = Readonly<Partial<Record<Capability, string>>>;
 
+const NO_COMMAND = 'existing({ commands }) has no command for it';
+
 const unsupportedOnRealClusters: UnsupportedCapabilities = {
   corrupt: 'TCP detects corrupted packets and retransmits them',
   hardware: 'nodes use real CPUs',
@@ -280,8 +282,18 @@ export const unsupportedByCluster: Readonly<Record<ClusterKind, UnsupportedCapab
     fsync: 'local processes share this machine’s disk',
   },
   docker: unsupportedOnRealClusters,
-  // This depends on the commands that the target defines.
-  existing: {},
+  // The other capabilities depend on the commands that the target defines.
+  existing: {
+    clog: NO_COMMAND,
+    delay: NO_COMMAND,
+    loss: NO_COMMAND,
+    corrupt: NO_COMMAND,
+    reset: NO_COMMAND,
+    power: NO_COMMAND,
+    fsync: NO_COMMAND,
+    diskImage: NO_COMMAND,
+    hardware: NO_COMMAND,
+  },
 };
 
 /** Nodes that are not replicas on a `Host`: programs in any language, or the machines of an existing cluster. */

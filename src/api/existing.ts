@@ -1,7 +1,7 @@
 // `existing()`: nodes that are already running, with faults injected by user-defined commands.
 
 import { parseAddress } from '../base/address.js';
-import type { Capability, ClockSetting, ForeignNodes } from './cluster.js';
+import { type Capability, type ClockSetting, type ForeignNodes, unsupportedByCluster } from './cluster.js';
 import type { FindLeader } from './leader.js';
 import type { VerifiableFault } from './monitor.js';
 
@@ -84,19 +84,6 @@ const pairs = [
 
 const names: readonly string[] = pairs.flatMap(([inject, undo]) => [inject, undo]);
 
-/** The capabilities that no command provides. */
-const unavailable = [
-  'clog',
-  'delay',
-  'loss',
-  'corrupt',
-  'reset',
-  'diskImage',
-  'power',
-  'fsync',
-  'hardware',
-] as const;
-
 /**
  * Defines the nodes of an existing cluster, for `defineTarget`. splitbrain neither starts nor stops them.
  * @throws TypeError if an address is invalid or a command lacks its inverse
@@ -122,9 +109,7 @@ export function existing(definition: ExistingDefinition): ExistingNodes {
     verify,
     pairs.map(([inject]) => inject),
   );
-  const unsupported: Partial<Record<Capability, string>> = {};
-  for (const capability of unavailable)
-    unsupported[capability] = 'existing({ commands }) has no command for it';
+  const unsupported: Partial<Record<Capability, string>> = { ...unsupportedByCluster.existing };
   for (const [inject, undo, capability] of pairs) {
     if (commands[inject] && commands[undo]) continue;
     if (commands[inject] || commands[undo]) {

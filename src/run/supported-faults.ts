@@ -9,6 +9,9 @@ import { type RunSettings, SettingsError } from './settings.js';
 
 type TargetNodes = Pick<Target, 'nodes'>;
 
+/** Why the nodes of an existing cluster and Maelstrom nodes do not support the faults that are admin commands. */
+export const NO_ADMIN_COMMANDS = 'only replicas and servers accept admin commands';
+
 /** Returns the clusters that can run a target. The first one is the default. */
 export function clustersFor({ nodes }: TargetNodes): readonly [ClusterKind, ...(readonly ClusterKind[])] {
   return nodes?.clusters ?? ['simulation', 'processes', 'docker'];
@@ -26,7 +29,7 @@ export function needsFaultyDisks(
 }
 
 /** Returns why a cluster cannot inject a fault into a target's nodes, or undefined if it can. */
-function unsupportedReason(
+export function unsupportedReason(
   { needs }: Fault,
   cluster: ClusterKind,
   { nodes }: TargetNodes,
@@ -85,8 +88,9 @@ export function requireFaults(
         isServer(target.nodes) && !isBuiltIn
           ? ` Add "${command}" to its server({ … }); see docs/servers.md.`
           : '';
+      const why = target.nodes && !isServer(target.nodes) ? `: ${NO_ADMIN_COMMANDS}` : '';
       throw new SettingsError(
-        `Target ${target.name} does not support fault "${kind}".${advice} Targets that support it: ${others.map(({ name }) => name).join(', ')}.`,
+        `Target ${target.name} does not support fault "${kind}"${why}.${advice} Targets that support it: ${others.map(({ name }) => name).join(', ')}.`,
       );
     }
     const reason = unsupportedReason(fault, cluster, target);

@@ -1,12 +1,13 @@
 import { Argument, Command } from '@commander-js/extra-typings';
 import pc from 'picocolors';
 import { z } from 'zod';
-import { unsupportedByCluster } from '../../api/cluster.js';
+import type { Fault } from '../../api/fault.js';
 import { pluralize } from '../../base/format.js';
 import { describeOperations } from '../../check/object/model.js';
 import { objectModels } from '../../check/object/models.js';
 import { formats } from '../../history/formats/import.js';
 import type { Catalog } from '../../run/catalog.js';
+import { faultMatrix } from '../../run/fault-matrix.js';
 import { defaultSettings, SettingsError } from '../../run/settings.js';
 import { parseList } from '../options.js';
 import { loadProject } from '../project.js';
@@ -70,23 +71,27 @@ const details: Readonly<Record<string, (catalog: Catalog, name: string) => strin
   },
 };
 
+function describeFault({ kind, summary, mayBreak, optIn }: Fault): Row {
+  const violable = mayBreak?.guarantees === 'all' ? 'any claim' : mayBreak?.guarantees.join(', ');
+  const why = mayBreak ? `: may violate ${violable}, because ${mayBreak.because}` : '';
+  return [kind, mayBreak || optIn ? `${summary} ${pc.yellow(`(opt-in${why})`)}` : summary];
+}
+
+/** Formats which clusters support each fault, with the reasons as footnotes. */
+function formatMatrix(faults: readonly Fault[]): string {
+  const { rows, footnotes } = faultMatrix(faults);
+  const width = Math.max(...rows.flatMap((row) => row.slice(1).map((cell) => cell.length)));
+  const align = (cells: readonly string[]): string => cells.map((cell) => cell.padEnd(width)).join('  ');
+  const matrix = table(rows.map(([kind = '', ...cells]) => [kind, align(cells).trimEnd()]));
+  return `${matrix}\n\n${pc.dim(footnotes.join('\n'))}`;
+}
+
 const lists: Readonly<Record<string, (catalog: Catalog) => string>> = {
   targets: ({ targets }) =>
     `${table(targets.map(({ name, summary }) => [name, summary]))}\n${pc.dim(`To see a target’s options: npx splitbrain list targets ${targets[0]?.name}`)}`,
   workloads: ({ workloads }) =>
     `${table(workloads.map(({ name, summary }) => [name, summary]))}\n${pc.dim(`To see a workload’s options: npx splitbrain list workloads ${workloads[0]?.name}`)}`,
-  faults: ({ faults }) =>
-    table(
-      faults.map(({ kind, summary, needs, mayBreak, optIn }) => {
-        const clusters = (['simulation', 'processes', 'docker'] as const).filter((cluster) =>
-          needs.every((capability) => unsupportedByCluster[cluster][capability] === undefined),
-        );
-        const violable = mayBreak?.guarantees === 'all' ? 'any claim' : mayBreak?.guarantees.join(', ');
-        const why = mayBreak ? `: may violate ${violable}, because ${mayBreak.because}` : '';
-        const named = mayBreak || optIn ? ` ${pc.yellow(`opt-in${why}`)}` : '';
-        return [kind, `${summary} ${pc.dim(`(${clusters.join(', ')})`)}${named}`];
-      }),
-    ),
+  faults: ({ faults }) => `${table(faults.map(describeFault))}\n\n${formatMatrix(faults)}`,
   guarantees: ({ checkers }) => table(checkers.map(({ guarantee, summary }) => [guarantee, summary])),
   models: () =>
     table(

@@ -18,13 +18,14 @@ import type { Disk } from '../../api/host.js';
 interface PendingSync {
   readonly file: string;
   readonly done: () => void;
+  readonly failed: (() => void) | undefined;
 }
 
 /**
  * A replica's files in a directory. Appends go straight to the operating system, so they survive a process crash;
  * after `sync` they also survive a power failure.
  *
- * Disk errors are thrown and terminate the server, because the contents are unknown after a failed fsync.
+ * Disk errors that the replica does not handle terminate the server, because the contents are unknown after a failed fsync.
  */
 export class RealDisk implements Disk {
   readonly #dir: string;
@@ -62,10 +63,10 @@ export class RealDisk implements Disk {
     fdatasyncSync(descriptor);
   }
 
-  /** Fsyncs a file and calls `done`. Calls made while an fsync is in progress share the next one (group commit). */
-  sync(file: string, done: () => void): void {
+  /** Implements `Disk.sync`. Calls made while an fsync is in progress share the next one (group commit), and its error. */
+  sync(file: string, done: () => void, failed?: () => void): void {
     this.#path(file);
-    this.#waiting.push({ file, done });
+    this.#waiting.push({ file, done, failed });
     if (!this.#syncing) this.#syncNext();
   }
 
@@ -84,11 +85,13 @@ export class RealDisk implements Disk {
     this.#waiting = [];
     this.#syncing = true;
     let remaining = 1;
+    let hasFailed = false;
     const onSynced = (error?: Error | null): void => {
-      if (error) throw error;
+      if (error && batch.some(({ failed }) => !failed)) throw error;
+      if (error) hasFailed = true;
       if (--remaining > 0) return;
       // Callbacks may request further fsyncs, which then join the next batch.
-      for (const { done } of batch) if (!this.#closed) done();
+      for (const { done, failed } of batch) if (!this.#closed) (hasFailed ? failed : done)?.();
       this.#syncing = false;
       if (this.#waiting.length > 0) this.#syncNext();
     };
@@ -102,6 +105,7 @@ export class RealDisk implements Disk {
       const dir = openSync(this.#dir, 'r');
       fsync(dir, (error) => {
         closeSync(dir);
+        if (error) this.#isDirDirty = true;
         onSynced(error);
       });
     }

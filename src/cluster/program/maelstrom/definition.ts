@@ -1,7 +1,7 @@
 // The public definition of Maelstrom nodes: the counterpart of `server` and `existing` for the `nodes` of a target.
 
 import { z } from 'zod';
-import type { ForeignNodes } from '../../../api/cluster.js';
+import { type ForeignNodes, unsupportedByCluster } from '../../../api/cluster.js';
 import { findExecutable } from './executable.js';
 import { topologyNames } from './topologies.js';
 
@@ -38,13 +38,9 @@ export const maelstromNodes: ForeignNodes = {
   nameOf: (index) => `n${index}`,
   checkPrerequisites: ({ bin }) => void findExecutable(String(bin)),
   unsupported: () => ({
-    corrupt: 'the protocol has no checksums, so a node could not detect a corrupted message',
+    ...unsupportedByCluster.processes,
+    corrupt: 'Maelstrom’s protocol has no checksums, so a node could not detect a corrupted message',
     reset: 'Maelstrom nodes have no connections',
-    clock: 'local processes share this machine’s clock',
-    power: 'the page cache keeps the unsynced writes of a killed process',
-    diskFull: 'local processes share this machine’s disk',
-    fsync: 'local processes share this machine’s disk',
     diskImage: 'Maelstrom nodes have no data directory',
-    hardware: 'nodes use real CPUs',
   }),
 };

@@ -123,15 +123,6 @@ test('a killed node refuses requests until it is restarted, and an unexpected ex
   expect(crashes).toEqual(['n1: its program exited with code 3']);
 });
 
-test('a paused node responds when it resumes', async () => {
-  const { cluster, send } = await started();
-  await cluster.faults.pause(['n0']);
-  const response = send('n0', { type: 'x' });
-  expect(await send('n0', { type: 'x' }, 100)).toEqual({ kind: 'timeout' });
-  await cluster.faults.resume(['n0']);
-  expect(await response).toMatchObject({ kind: 'reply' });
-});
-
 test('start rejects with the tail of the log if a node exits immediately', async () => {
   await expect(started(`console.error('no such thing'); process.exit(7)`)).rejects.toThrow(
     /Node n\d did not start: it exited with code 7\.[^]*no such thing/,

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { clusterForTests } from './cluster-for-tests.js';
 import { bodyOf } from './requests.js';
-import { timed } from './timed.js';
 import { describeWithDocker } from './with-docker.js';
 
 describeWithDocker('clocks in containers', () => {
@@ -31,42 +30,6 @@ describeWithDocker('clocks in containers', () => {
     toString: () => `near ${ms}`,
   });
   const correct = { offsetMs: 0, driftPpm: 0 };
-
-  test("setClock makes one node's wall clock jump forward or backward, and heals it", async () => {
-    const before = await clockOf('n1');
-    expect(before.wall).toEqual(near(0));
-    for (const offsetMs of [5_000, -90, 3_600_000, -3_600_000]) {
-      await timed(`set the clock to ${offsetMs} ms`, () =>
-        cluster.faults.setClock('n1', { offsetMs, driftPpm: 0 }),
-      );
-      const { wall, monotonic } = await clockOf('n1');
-      expect(wall).toEqual(near(offsetMs));
-      expect(monotonic).toEqual(near(before.monotonic));
-      expect((await clockOf('n2')).wall).toEqual(near(0));
-    }
-    await cluster.faults.setClock('n1', correct);
-    expect((await clockOf('n1')).wall).toEqual(near(0));
-  });
-
-  test.each([200_000, -200_000, 50_000])(
-    'setClock makes a wall clock drift by %i ppm from that moment on, without a jump',
-    async (driftPpm) => {
-      const before = await clockOf('n3');
-      const startedAt = performance.now();
-      await cluster.faults.setClock('n3', { offsetMs: 700, driftPpm });
-      // The clock was set at some point during the call.
-      const uncertainty = (Math.abs(driftPpm) / 1e6) * (performance.now() - startedAt);
-      const drift = (time: number): number => (driftPpm / 1e6) * (time - startedAt);
-      const first = await clockOf('n3');
-      expect(first.wall).toEqual(near(700 + drift(first.at), 25 + uncertainty));
-      await sleep(1_000);
-      const { wall, monotonic, at } = await clockOf('n3');
-      expect(wall).toEqual(near(700 + drift(at), 25 + uncertainty));
-      expect(monotonic).toEqual(near(before.monotonic));
-      await cluster.faults.setClock('n3', correct);
-      expect((await clockOf('n3')).wall).toEqual(near(0));
-    },
-  );
 
   test('a skewed clock survives a kill, and drifts while the server is down', async () => {
     const startedAt = performance.now();

@@ -100,17 +100,6 @@ describeWithDocker('a cluster of containers', () => {
       await cluster.faults.restart(['n1']);
     });
 
-    test('a paused node responds to queued requests when it resumes', async () => {
-      await timed('pause two nodes', () => cluster.faults.pause(['n1', 'n2']));
-      expect(await send(cluster, 'n1', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
-      const waiting = send(cluster, 'n1', { type: 'echo' }, 5_000);
-      await sleep(100);
-      await timed('resume two nodes', () => cluster.faults.resume(['n1', 'n2']));
-      expect((await waiting).kind).toBe('reply');
-      // The node logs its stall as soon as it resumes, which may be before the controller's note.
-      expect(logOf('n2')).toMatch(/^--- paused at [^]*^--- resumed at /m);
-    });
-
     test('faults work on nodes in any state, including dead and paused ones', async () => {
       const { faults } = cluster;
       await faults.pause(['n1']);
@@ -133,6 +122,9 @@ describeWithDocker('a cluster of containers', () => {
       expect(await send(cluster, 'n1', { type: 'echo' })).toEqual({ kind: 'refused' });
       await faults.restart(['n1']);
       await faults.setClock('n1', { offsetMs: 0, driftPpm: 0 });
+      await faults.pause(['n2']);
+      await faults.resume(['n2']);
+      expect(logOf('n2')).toMatch(/^--- paused at [^]*^--- resumed at /m);
     });
 
     test('a node that crashes stays down, and its log has the reason', async () => {

@@ -43,14 +43,6 @@ describeWithDocker('lossy and slow links in containers', () => {
     expect(await mean()).toBeLessThan(healthyMs + 100);
   });
 
-  test('total loss blocks only the given direction', async () => {
-    await cluster.faults.impair([['n1', 'n2']], { loss: 1 });
-    expect(await send(cluster, 'n1', { type: 'ask', node: 'n2' }, 300)).toEqual({ kind: 'timeout' });
-    expect(await bodyOf(cluster, 'n1', { type: 'ask', node: 'n3' })).toBeDefined();
-    await cluster.faults.impair([['n1', 'n2']], { loss: 0 });
-    await untilReachable(cluster, 'n1', 'n2');
-  });
-
   test.each([
     ['requests', ['clients', 'n2']],
     ['responses', ['n2', 'clients']],

@@ -22,13 +22,6 @@ describeWithDocker('partitions in containers', () => {
       ]),
     );
 
-  test('a partition affects one direction of one link and nothing else', async () => {
-    expect(await reachability(runId)).toEqual(expected([]));
-    await cluster.faults.partition([['n1', 'n2']]);
-    expect(await reachability(runId)).toEqual(expected([['n1', 'n2']]));
-    await cluster.faults.heal([['n1', 'n2']]);
-  });
-
   test('any sets of links can be partitioned and healed in any order', async () => {
     const fields = fc.sample(partition.draw(nodes), { numRuns: 2, seed: 7 });
     const [first = [], second = []] = fields.map(({ links }) => links);

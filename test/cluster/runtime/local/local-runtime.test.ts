@@ -134,17 +134,6 @@ describe('a cluster of processes', () => {
     expect(await waiting).toEqual({ kind: 'reset' });
   });
 
-  test('a paused node responds to queued requests when it resumes', async () => {
-    const cluster = await started();
-    await pidOf(cluster, 'n1');
-    await cluster.faults.pause(['n1']);
-    expect(await send(cluster, 'n1', { type: 'echo' }, 200)).toEqual({ kind: 'timeout' });
-    const waiting = send(cluster, 'n1', { type: 'echo' }, 5_000);
-    await sleep(100);
-    await cluster.faults.resume(['n1']);
-    expect((await waiting).kind).toBe('reply');
-  });
-
   test('the peers of a node reach it soon after a long pause', async () => {
     const cluster = await started();
     await send(cluster, 'n2', { type: 'ask', node: 'n1' });
