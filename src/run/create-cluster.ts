@@ -97,7 +97,14 @@ async function replicaCluster(request: ClusterRequest): Promise<Cluster> {
   const { replicaProgram } = await import('../cluster/program/replica.js');
   const { module, remove } = await replicaModule(request.target, request.source);
   const cluster = await realCluster(request, replicaProgram(module, { ...options, bugs }));
-  return { ...cluster, stop: () => cluster.stop().finally(remove) };
+  async function stop(): Promise<void> {
+    try {
+      await cluster.stop();
+    } finally {
+      await remove();
+    }
+  }
+  return { ...cluster, stop };
 }
 
 async function maelstromNodes({ plan, onMessage }: ClusterRequest): Promise<RealClusterOptions['program']> {

@@ -73,14 +73,7 @@ function runClient(
     () => 0,
     (event) => void events.push(event),
   );
-  const session = new Session(
-    cluster as Cluster,
-    connect,
-    recorder,
-    client,
-    clients.length,
-    clients[client]?.user,
-  );
+  const session = new Session(cluster, connect, recorder, client, clients.length, clients[client]?.user);
   const complete = (): void => {
     isBusy = false;
     // The operation no longer waits for its other requests.

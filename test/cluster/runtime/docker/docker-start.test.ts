@@ -1,10 +1,12 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { createDockerCluster, type DockerCluster } from '../../clusters.js';
+import { CLUSTER_IMPORTS, createDockerCluster, type DockerCluster } from '../../clusters.js';
 import { inDocker } from './inspect-docker.js';
 import { scribe } from './requests.js';
 import { describeWithDocker } from './with-docker.js';
@@ -83,6 +85,28 @@ describeWithDocker('a failed start leaves no containers or networks behind', () 
     );
     await expect(create({}, pathToFileURL(module)).start()).rejects.toThrow(/imports "lodash".*Bundle it/);
   });
+
+  // In a network namespace of its own, the controller is in the same position as with a mounted socket.
+  test.runIf(spawnSync('unshare', ['--net', 'true']).status === 0)(
+    'start rejects with the reason if the containers are in another network',
+    async () => {
+      const script = `${CLUSTER_IMPORTS}
+        const runtime = new DockerRuntime();
+        const program = replicaProgram(new URL('${scribe.module.href}'), {});
+        const cluster = createRealCluster({ runtime, program, nodes: ['n1'], dir: ${JSON.stringify(dir)} });
+        await cluster.start().catch((error) => console.log(runtime.runId, error.message));
+        await cluster.stop();`;
+      const { stdout } = await execa('unshare', [
+        '--net',
+        process.execPath,
+        '--input-type=module',
+        '-e',
+        script,
+      ]);
+      expect(stdout).toMatch(/^\w+ This machine cannot reach the containers at .*Docker-in-Docker/);
+      expect(await inDocker(stdout.split(' ')[0] as string)).toEqual([]);
+    },
+  );
 
   test('stop may be called before start, more than once, and concurrently', async () => {
     const never = create();

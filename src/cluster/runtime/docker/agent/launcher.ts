@@ -60,7 +60,9 @@ export class Launcher {
       listener.close();
       // Without its launcher the node is lost, which the controller learns from the end of the agent.
       socket.on('error', () => {}).once('close', () => process.exit(1));
-      const lines = createInterface({ input: socket })[Symbol.asyncIterator]();
+      const lines: AsyncIterator<string, undefined> = createInterface({ input: socket })[
+        Symbol.asyncIterator
+      ]();
       const { value = '' } = await lines.next();
       const launcher = new Launcher(Number(value.split(' ')[1]), socket, lines);
       if (readdirSync(WORK_DIR).length > 0)
