@@ -67,7 +67,7 @@ async function timesToInject(cluster: Cluster, fault: Fault): Promise<number[]> 
   const arbitrary = fault
     .draw(nodes, QUORUM, regions)
     .filter((fields) => !Object.values(fields).includes('strobe'));
-  const inject: Fault['inject'] = fault.kind === rollingRestart.kind ? shutDownOne : fault.inject;
+  const inject: Fault['inject'] = fault.kind === rollingRestart.kind ? shutDownOne : fault.inject.bind(fault);
   const times: number[] = [];
   for (const fields of fc.sample(arbitrary, { numRuns: RUNS, seed: 1, unbiased: true })) {
     const port = verifier.portFor(name.id, cluster.faults as AdminPort);

@@ -26,7 +26,7 @@ export function testFaults(
   const started = () => witnesses as Witnesses;
   for (const kind of kinds) {
     for (const faultCase of cases[kind] ?? [])
-      test(`${kind} ${faultCase.name}`, { concurrent: false }, () => runCase(started(), kind, faultCase));
+      test(`${kind}: ${faultCase.name}`, { concurrent: false }, () => runCase(started(), kind, faultCase));
   }
   return started;
 }

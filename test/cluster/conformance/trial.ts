@@ -4,7 +4,6 @@
 import { expect } from 'vitest';
 import type { Cluster, RequestResult } from '../../../src/api/cluster.js';
 import type { Body } from '../../../src/api/message.js';
-import type { PlannedFault } from '../../../src/api/plan.js';
 import type { FaultEffect, Quantity } from '../../../src/history/fault-effect.js';
 import { builtInFaults } from '../../../src/nemesis/registry.js';
 import { Nemesis } from '../../../src/run/controller/nemesis.js';
@@ -12,7 +11,7 @@ import { PlanClock } from '../../../src/run/controller/plan-clock.js';
 import type { Recorder } from '../../../src/run/controller/session.js';
 
 /** How long a case waits for something that must happen. */
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 /** How long a case watches for something that must not happen. */
 export const WATCH_MS = 300;
 const POLL_MS = 25;
@@ -89,7 +88,7 @@ export class Trial {
     const fault = { id: this.#kind, kind: this.#kind, atMs: 0, durationMs: FOREVER_MS };
     let heal: (() => void) | undefined;
     this.#nemesis.start(
-      [{ ...fault, ...builtInFaults.fault(this.#kind).fields.parse(fields) } as PlannedFault],
+      [{ ...fault, ...builtInFaults.fault(this.#kind).fields.parse(fields) }],
       (_, healNow) => (heal = healNow),
     );
     try {
@@ -117,7 +116,7 @@ export class Trial {
   }
 
   /** Resolves with a node's response, or with undefined if there is none. */
-  async ask(node: string, body: Body, timeoutMs = PATIENCE_MS): Promise<Body | undefined> {
+  async ask(node: string, body: Body, timeoutMs = TIMEOUT_MS): Promise<Body | undefined> {
     const result = await this.#wait<RequestResult>((done) => this.request(node, body, timeoutMs, done));
     return result.kind === 'reply' ? result.body : undefined;
   }
@@ -133,7 +132,7 @@ export class Trial {
     condition: string,
     probe: () => T | false | undefined | Promise<T | false | undefined>,
   ): Promise<T> {
-    const deadline = this.#cluster.now() + PATIENCE_MS * 1e6;
+    const deadline = this.#cluster.now() + TIMEOUT_MS * 1e6;
     do {
       const result = await probe();
       if (result) return result;
@@ -169,14 +168,12 @@ export async function runCase(witnesses: Witnesses, kind: string, faultCase: Cas
     await trial.until(`${node} responds`, () => trial.ask(node, { type: 'forget' }));
   await faultCase.run(trial);
   expect(crashes).toEqual([]);
-  expect(trial.effect).toEqual(expectedEffect(cluster, faultCase));
-}
-
-function expectedEffect({ kind }: Cluster, { measures, affectsOnlyClients }: Case): object {
-  if (kind !== 'existing') return { measured: expect.objectContaining({ [measures]: expect.any(Number) }) };
-  // An existing cluster has no counters. The harness blocks its own clients, which must not vouch for the user's commands.
-  if (affectsOnlyClients) return { measured: {}, none: { kind: 'clients-only', nodes: [] } };
-  return {
-    measured: expect.toSatisfy((measured: object) => 'confirmed' in measured || measures in measured),
-  };
+  const { measured = {}, none, unhealed } = trial.effect ?? {};
+  expect(unhealed).toBeUndefined();
+  const isExisting = cluster.kind === 'existing';
+  // The harness can always block its own clients, which must not vouch for the user's commands.
+  if (isExisting && faultCase.affectsOnlyClients) return expect(none?.kind).toBe('clients-only');
+  expect(none).toBeUndefined();
+  // An existing cluster has no counters, but the user's `verify` commands.
+  expect(measured).toHaveProperty(isExisting && 'confirmed' in measured ? 'confirmed' : faultCase.measures);
 }

@@ -75,9 +75,10 @@ const callUrl = 'fetch(process.argv[1]).then(({ ok }) => process.exit(ok ? 0 : 1
 async function remoteCommands<Commands>(
   actions: Record<keyof Commands, (subject: Subject) => unknown>,
 ): Promise<Commands> {
-  const server = createServer(async ({ url = '' }, response) => {
+  const server = createServer(({ url = '' }, response) => {
     const [name, subject] = JSON.parse(decodeURIComponent(url.slice(1))) as [keyof Commands, Subject];
-    response.writeHead((await actions[name](subject)) === false ? 500 : 200).end();
+    const respond = (result: unknown) => response.writeHead(result === false ? 500 : 200).end();
+    Promise.resolve(actions[name](subject)).then(respond, () => respond(false));
   });
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
   const { port } = server.address() as AddressInfo;
@@ -140,7 +141,13 @@ async function existingCluster(dir: string): Promise<Witnesses> {
     ...{ definition, nodes, keys: [], options: {}, dir, cwd: dir },
     client: ({ node }) => ({ ask: (_key, body) => askDirectly(machines, node, body as Body) }),
   });
-  const stop = () => cluster.stop().finally(() => machines.stop());
+  const stop = async (): Promise<void> => {
+    try {
+      await cluster.stop();
+    } finally {
+      await machines.stop();
+    }
+  };
   return { cluster: { ...cluster, stop }, hasClientFunctions: true };
 }
 
