@@ -5,6 +5,7 @@ import {
   type Claim,
   defineTarget,
   exemptFromCorruption,
+  exemptFromPowerLoss,
   type OpenClient,
   type OperationFunction,
   Refused,
@@ -21,6 +22,10 @@ const options = z.strictObject({
     .enum(['sqlite', 'dirty'])
     .default('sqlite')
     .describe("storage backend: SQLite, or DirtyDB (Etherpad's default), a file that is never fsynced"),
+  journalMode: z
+    .enum(['wal', 'delete'])
+    .default('wal')
+    .describe("SQLite's journal_mode: a write-ahead log, or a rollback journal (Etherpad's default)"),
   onDisconnect: z
     .enum(['reload', 'reconnect'])
     .default('reload')
@@ -45,6 +50,12 @@ function claims({ database, onDisconnect }: z.output<typeof options>, nodeCount:
     );
   return claimed;
 }
+
+/** See `synchronous=EXTRA` in "Pragma statements supported by SQLite". */
+const lostJournalDeletion = {
+  ...exemptFromPowerLoss('SQLite commits by deleting its journal, and does not fsync the directory'),
+  guarantees: 'all',
+} as const;
 
 const JOIN_TIMEOUT_MS = 5_000;
 
@@ -74,7 +85,10 @@ export const etherpad = defineTarget({
   summary: 'Etherpad 1.8: collaborative editing by operational transformation, with a central server',
   options,
   claims: whereCheckable(claims),
-  exemptions: () => [exemptFromCorruption('the server has the only copy of each pad')],
+  exemptions: ({ journalMode }) => [
+    exemptFromCorruption('the server has the only copy of each pad'),
+    ...(journalMode === 'delete' ? [lostJournalDeletion] : []),
+  ],
   // Kills would mostly measure the server's startup time.
   defaults: {
     workload: 'text',
@@ -90,8 +104,8 @@ export const etherpad = defineTarget({
       ...['node', 'node.mjs', dir, host, port, ports['server'] as number],
       ...[`${first?.host}:${first?.ports['server']}`, onDisconnect as string, ...keys],
     ],
-    env: ({ id, nodes: [first], options: { database } }): Record<string, string> =>
-      id === first?.id ? { DATABASE: database as string } : {},
+    env: ({ id, nodes: [first], options: { database, journalMode } }): Record<string, string> =>
+      id === first?.id ? { DATABASE: database as string, JOURNAL_MODE: journalMode as string } : {},
     joined: isConnected,
   }),
   client: openClient,

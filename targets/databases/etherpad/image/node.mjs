@@ -1,16 +1,27 @@
 // Runs a node in the foreground: an emulated browser with every pad open and, on the first node, the Etherpad server.
 // Usage: node node.mjs FOLDER HOST PORT SERVER_PORT SERVER ON_DISCONNECT PAD…
 // SERVER is the address of the Etherpad server. This node runs it if DATABASE is set to a storage backend.
+// JOURNAL_MODE is the journal mode of SQLite.
 // ON_DISCONNECT is `reconnect` or `reload`. Clients read and edit the pads over HTTP.
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
+import { createRequire } from 'node:module';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { Page } from './page.mjs';
 
 const [folder, host, port, serverPort, server, onDisconnect, ...pads] = process.argv.slice(2);
 const url = `http://${server}`;
+
+// Etherpad has no setting for the journal mode, but SQLite stores WAL mode in the database file.
+if (process.env.DATABASE === 'sqlite' && process.env.JOURNAL_MODE === 'wal') {
+  const { Database } = createRequire(import.meta.url)('sqlite3');
+  const database = new Database(`${folder}/pads`);
+  await promisify(database.exec).call(database, 'PRAGMA journal_mode = WAL');
+  await promisify(database.close).call(database);
+}
 
 if (process.env.DATABASE) {
   const files = ['--settings', `${process.cwd()}/settings.json`, '--sessionkey', `${folder}/session-key`];
