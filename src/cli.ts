@@ -3,6 +3,7 @@
 import { reportError, runCommand } from './cli/commands/program.js';
 import { ExitCode } from './cli/exit-code.js';
 import { guardOutput } from './cli/guard-output.js';
+import { abortWork } from './cli/interrupt.js';
 
 /** How long the process may stay alive after its command has finished, in milliseconds. */
 const LINGER_MS = 2_000;
@@ -10,16 +11,27 @@ const LINGER_MS = 2_000;
 guardOutput(process.stdout);
 guardOutput(process.stderr);
 
-// By default Node would exit with 1, which here means FAIL.
+let hasCrashed = false;
+
+async function crash(error: NodeJS.ErrnoException): Promise<never> {
+  // Reporting loads code, which fails if the installation has been replaced.
+  const exitCode = await reportError(error).catch(() => {
+    process.stderr.write(`error: ${String(error)}\n`);
+    return ExitCode.crash;
+  });
+  if (['ECONNREFUSED', 'ECONNRESET'].includes(error?.code ?? '')) {
+    process.stderr.write(
+      "Faults break connections. Give each connection of the target's client an 'error' listener.\n",
+    );
+  }
+  await abortWork(error).catch(() => {});
+  process.exit(exitCode);
+}
+
+// By default Node would exit with 1, which here means FAIL. Later errors must not cut the cleanup short.
 process.on('uncaughtException', (error) => {
-  reportError(error).then(
-    (exitCode) => process.exit(exitCode),
-    () => {
-      // Reporting loads code, which fails if the installation was replaced. A rejection would end up here again.
-      process.stderr.write(`error: ${String(error)}\n`);
-      process.exit(ExitCode.crash);
-    },
-  );
+  if (!hasCrashed) void crash(error);
+  hasCrashed = true;
 });
 
 // A reader such as `head` may close the pipe early, and a closed terminal raises EIO. The work continues regardless,

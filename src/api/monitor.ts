@@ -23,6 +23,8 @@ export interface LinkCounters {
 
 /** What faults have done to a node's disk since the cluster started. */
 export interface DiskCounters {
+  /** Writes, fsyncs and renames since the first operation. Counted only where a node could keep its data elsewhere. */
+  readonly calls?: number;
   /** Writes and fsyncs that returned an injected error. */
   readonly failedCalls: number;
   readonly delayedSyncs: number;
@@ -51,8 +53,11 @@ export interface FaultMonitor {
   disk(node: string): Measured<Partial<DiskCounters> | undefined>;
   /** Returns the totals of directed links, each of which connects two nodes, or a node and `CLIENTS`. */
   links(links: readonly (readonly [from: string, to: string])[]): Measured<LinkCounters | undefined>;
-  /** Returns the pairs of nodes that have a connection on which faults cannot act, because it bypasses a proxy. */
-  bypasses?(): Measured<readonly (readonly [from: string, to: string])[] | undefined>;
+  /**
+   * Returns the connections on which faults cannot act, because they bypass a proxy. Each is a pair of nodes, or only the
+   * node that accepted it if the other is unknown.
+   */
+  bypasses?(): Measured<readonly (readonly string[])[] | undefined>;
   /** Returns whether the user's own check finds a fault on a node, or on the link to it from the node `from`. */
   confirm?(fault: VerifiableFault, node: string, from?: string): Measured<boolean | undefined>;
 }

@@ -1,6 +1,7 @@
 // `server()`: nodes that are programs in any language, run as local processes or in containers.
 
 import { createRequire } from 'node:module';
+import { findNamed } from '../base/collections.js';
 import type { Value } from '../history/event.js';
 import { type ForeignNodes, unsupportedByCluster, type UnsupportedCapabilities } from './cluster.js';
 import type { FindLeader } from './leader.js';
@@ -138,6 +139,31 @@ export class ServerError extends Error {
   override readonly name = 'ServerError';
 }
 
+const FIELDS = [
+  ...([
+    'command',
+    'args',
+    'env',
+    'cwd',
+    'install',
+    'ports',
+    'ready',
+    'startTimeoutMs',
+    'stopSignal',
+  ] as const),
+  ...([
+    'joined',
+    'joinTimeoutMs',
+    'leader',
+    'promote',
+    'members',
+    'driver',
+    'clusters',
+    'unsupported',
+  ] as const),
+  ...(['image', 'dockerfile', 'packages', 'dataDir', 'versions'] as const),
+] satisfies (keyof ServerDefinition)[];
+
 /** A Debian package name with an optional version. */
 const PACKAGE = /^[a-z0-9][a-z0-9+.-]*(=[\w.+:~-]+)?$/;
 
@@ -152,6 +178,9 @@ export interface ServerNodes extends ForeignNodes {
  * @example server({ command: ({ port }) => ['python3', 'notes.py', port] })
  */
 export function server(definition: ServerDefinition): ServerNodes {
+  // `cannot` is the old name of `unsupported`, which gets an error of its own when the module is loaded.
+  for (const field of Object.keys(definition))
+    if (field !== 'cannot') findNamed('field of a server', FIELDS, field, String);
   const { command, args, packages = [], image, dockerfile, dataDir, ports = [] } = definition;
   const { unsupported, driver, promote, members } = definition;
   if (typeof command !== 'function' && (command !== undefined || (image ?? dockerfile) === undefined)) {
@@ -168,7 +197,9 @@ export function server(definition: ServerDefinition): ServerNodes {
   const hasFixedPorts = !Array.isArray(ports);
   const isPort = (port: unknown): boolean =>
     Number.isInteger(port) && Number(port) > 0 && Number(port) < 65_536;
-  if (hasFixedPorts && !(Object.keys(ports).length > 0 && Object.values(ports).every(isPort))) {
+  const isName = (port: unknown): boolean => typeof port === 'string';
+  const entries: unknown[] = Object.values(definition.ports ?? ['main']);
+  if (entries.length === 0 || !entries.every(hasFixedPorts ? isPort : isName)) {
     throw new TypeError(
       `A server's ports must be names, as in ['client', 'peer'], or names with numbers, as in { client: 2379 }, but they are ${JSON.stringify(ports)}.`,
     );

@@ -1,6 +1,7 @@
 // Graceful shutdown: the first signal aborts the work in progress so that it can clean up, and the second one exits.
 
 import { constants } from 'node:os';
+import { within } from '../base/timeout.js';
 
 /** The signals that stop a command gracefully. SIGHUP means that the terminal was closed. */
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -22,6 +23,12 @@ export class InterruptedError extends Error {
     return 128 + constants.signals[this.signal];
   }
 }
+
+/** How long work may take to clean up after an uncaught error. */
+const CLEANUP_TIMEOUT_MS = 60_000;
+
+/** The actions in progress, each with the means to abort it. */
+const inProgress = new Map<AbortController, Promise<unknown>>();
 
 let received: InterruptedError | undefined;
 
@@ -56,8 +63,11 @@ export async function withPartialResult<T>(action: (signal: AbortSignal) => Prom
   };
   for (const signal of stopSignals) process.on(signal, onSignal);
   try {
-    return await action(controller.signal);
+    const result = action(controller.signal);
+    inProgress.set(controller, result);
+    return await result;
   } finally {
+    inProgress.delete(controller);
     await drainSignals();
     for (const signal of stopSignals) process.off(signal, onSignal);
   }
@@ -71,6 +81,12 @@ export async function interruptible<T>(action: (signal: AbortSignal) => Promise<
   const result = await withPartialResult(action);
   if (received) throw received;
   return result;
+}
+
+/** Aborts the actions in progress, and waits until they have removed their nodes and healed their faults. */
+export async function abortWork(reason: unknown): Promise<void> {
+  for (const controller of inProgress.keys()) controller.abort(reason);
+  await within(CLEANUP_TIMEOUT_MS, Promise.allSettled(inProgress.values()), 'Cleanup did not finish');
 }
 
 /** Waits for the delivery of signals that arrived while this thread was busy. */

@@ -17,17 +17,18 @@ const [mode, own, first] = process.argv.slice(2);
 const values = new Map();
 let primary = first;
 // Some traffic always uses the proxy, so that partitions do block something.
-if (own !== first && mode === 'mixed') setInterval(() => fetch('http://' + first + '/ping').catch(() => {}), 50);
+if (own !== first && mode.startsWith('mixed')) setInterval(() => fetch('http://' + first + '/ping').catch(() => {}), 50);
 createServer(async (request, response) => {
   let body = '';
   for await (const chunk of request) body += chunk;
   if (own === first) {
     if (request.method === 'PUT') values.set(request.url, body);
+    if (mode.endsWith('-short')) response.setHeader('connection', 'close');
     return response.setHeader('address', own).end(values.get(request.url) ?? 'null');
   }
   try {
     const reply = await fetch('http://' + primary + request.url, { method: request.method, body: body || null });
-    if (mode !== 'proxied') primary = reply.headers.get('address');
+    if (!mode.startsWith('proxied')) primary = reply.headers.get('address');
     response.end(await reply.text());
   } catch {
     response.writeHead(504).end();
@@ -126,10 +127,13 @@ describe('local processes', () => {
   const project = (): string => projectFolder({ 'target.mjs': local, 'server.mjs': server });
   const bypassed = process.platform === 'linux' ? 'bypassed' : 'no-proxy-traffic';
 
-  test('pass if partitions block the traffic between them', async ({ expect }) => {
-    const verdict = await run(project(), '--nodes 2 --faults partition -o mode=proxied');
-    expect(outcome(verdict)).toEqual({ valid: true, partition: 'effective' });
-  });
+  test.for(['proxied', 'proxied-short'])(
+    'pass if partitions block the traffic between them: %s',
+    async (mode, { expect }) => {
+      const verdict = await run(project(), `--nodes 2 --faults partition -o mode=${mode}`);
+      expect(outcome(verdict)).toEqual({ valid: true, partition: 'effective' });
+    },
+  );
 
   test('do not pass if they dial advertised addresses', async ({ expect }) => {
     const verdict = await run(project(), '--nodes 2 --faults partition -o mode=advertised');
@@ -139,10 +143,10 @@ describe('local processes', () => {
     );
   });
 
-  test.runIf(process.platform === 'linux')(
-    'do not pass if only some traffic uses the proxy',
-    async ({ expect }) => {
-      const verdict = await run(project(), '--nodes 2 --faults partition -o mode=mixed');
+  test.runIf(process.platform === 'linux').for(['mixed', 'mixed-short'])(
+    'do not pass if only some traffic uses the proxy, over lasting or short connections: %s',
+    async (mode, { expect }) => {
+      const verdict = await run(project(), `--nodes 2 --faults partition -o mode=${mode}`);
       expect(outcome(verdict)).toEqual({ valid: 'unknown', partition: 'bypassed' });
     },
   );

@@ -134,6 +134,8 @@ export function describeIneffective({
   return `The fault ${showText(kind, 30)} had no effect${often}: ${reason}. ${advice}`;
 }
 
+const DATA_ELSEWHERE =
+  'Check that the server keeps its data in the context’s dir, or set dataDir to where its image keeps it.';
 const MORE_FAULTS = 'Raise --time-limit, --fault-duration or --rate.';
 
 /** Returns why a fault had no effect, as a clause, and what to do about it, as a sentence. */
@@ -142,7 +144,9 @@ export function explainNoEffect({ kind, nodes, amount = 0 }: NoEffect): readonly
   switch (kind) {
     case 'bypassed':
       return [
-        `${who} were connected directly, not through the proxy; they may be dialing advertised addresses`,
+        nodes.length > 1
+          ? `${who} were connected directly, not through the proxy; they may be dialing advertised addresses`
+          : `${who} accepted connections that did not come through the proxy; its peers may be dialing advertised addresses`,
         'Use --cluster docker.',
       ];
     case 'no-proxy-traffic':
@@ -179,12 +183,9 @@ export function explainNoEffect({ kind, nodes, amount = 0 }: NoEffect): readonly
     case 'traffic-unaffected':
       return [`none of the traffic on its links, such as between ${who}, was affected`, MORE_FAULTS];
     case 'disk-unused':
-      return [
-        `${who} did not write to or fsync its disk`,
-        'Check that the server keeps its data in its directory.',
-      ];
+      return [`${who} did not write to or fsync its disk`, DATA_ELSEWHERE];
     case 'no-files':
-      return [`${who} had no data file to damage`, 'Check that the server keeps its data in its directory.'];
+      return [`${who} had no data file to damage`, DATA_ELSEWHERE];
     case 'not-acknowledged':
       return ['no node acknowledged its admin command', 'Check that the target responds to the command.'];
     case 'clients-only':

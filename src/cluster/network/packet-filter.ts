@@ -25,6 +25,8 @@ export interface PacketFilter {
   counters(): Promise<readonly Traffic[]>;
   /** Returns whether all these ports accept connections from inside the node. */
   isListening(host: string, ports: readonly number[]): Promise<boolean>;
+  /** Returns the TCP addresses on which the node's processes listen. */
+  listeners(): Promise<readonly string[]>;
 }
 
 /** A node with an IP address of its own. */
@@ -102,9 +104,11 @@ export class FilteredNetwork implements Network {
       await sleep(POLL_MS);
   }
 
-  listenAdvice(id: string): string {
-    const node = this.#node(id);
-    return `In a container it must listen on ${node.host} or 0.0.0.0, on port ${node.tcpPorts.join(', ')}; other nodes cannot reach 127.0.0.1.`;
+  async listenAdvice(id: string): Promise<string> {
+    const { host, tcpPorts, filter } = this.#node(id);
+    const actual = await filter.listeners();
+    const found = actual.length === 0 ? 'listens on no port' : `listens on ${actual.join(', ')}`;
+    return `It must listen on ${host} or 0.0.0.0, on port ${tcpPorts.join(' and ')}, but it ${found}. If its ports are fixed, declare them, as in ports: { http: 8080 }.`;
   }
 
   #node(id: string): FilteredNode {

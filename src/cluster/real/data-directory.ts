@@ -35,6 +35,7 @@ export class DataDirectory {
   damagedFiles = 0;
   readonly #path: string;
   readonly #backup: string;
+  #seed: string | undefined;
 
   /** @param backup a directory outside of `path` */
   constructor(path: string, backup: string) {
@@ -42,9 +43,15 @@ export class DataDirectory {
     this.#backup = backup;
   }
 
+  /** Copies the current contents to a directory outside of this one. `wipe` then restores them. */
+  async saveSeed(seed: string): Promise<void> {
+    await copy(this.#path, seed);
+    this.#seed = seed;
+  }
+
   async wipe(): Promise<void> {
     this.damagedFiles += await countFiles(this.#path);
-    await empty(this.#path);
+    await (this.#seed === undefined ? empty(this.#path) : copy(this.#seed, this.#path));
   }
 
   /** Replaces the backup. */

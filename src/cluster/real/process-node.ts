@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CrashPoint, DiskFailure, PowerFailure } from '../../api/cluster.js';
 import type { ProcessState } from '../../api/monitor.js';
-import { anySignal } from '../../base/timeout.js';
+import { anySignal, withTimeout } from '../../base/timeout.js';
 import { DockerError } from './errors.js';
 import type { NodeLog } from './node-log.js';
 import { type Processes, SHUTDOWN_TIMEOUT_MS } from './process-control.js';
@@ -45,6 +45,8 @@ class Incarnation {
   isReady = false;
   /** Whether a fault has killed the node or is shutting it down. */
   isKilled = false;
+  /** Whether its disk has returned errors at some point, which explains a failure to start. */
+  hasMetFailingDisk = false;
   exit: Exit | undefined;
   readonly exited = new AbortController();
   /** Aborted when a fault kills or pauses the node, which ends the wait for it to become ready. */
@@ -69,6 +71,8 @@ export class ProcessNode implements NodeControl, MachineEvents {
   readonly #machine: Machine;
   readonly #log: NodeLog;
   #current: Incarnation | undefined;
+  /** Whether the node has ever been ready. */
+  #hasStarted = false;
   #diskFailure: DiskFailure | undefined;
   #diskFailureCount = 0;
   /** When the last disk failure that a server could notice was healed, by `performance.now()`. */
@@ -95,6 +99,7 @@ export class ProcessNode implements NodeControl, MachineEvents {
     const command = this.#program.command(this.#id);
     const current = (this.#current = new Incarnation());
     const { interrupted } = current;
+    current.hasMetFailingDisk = this.#isDiskFailing;
     this.#awaitsDisk = false;
     this.downSince = undefined;
     // Timestamps in the log are aligned with the last `started`. A program that exchanges messages writes none.
@@ -162,16 +167,17 @@ export class ProcessNode implements NodeControl, MachineEvents {
     current.exited.abort(new Error(`it ${exit.description}`));
     void this.#context.network().down?.(this.#id);
     this.#program.onExit?.(this.#id, current.isKilled);
-    if (!current.isKilled && !this.#context.stopped.aborted) this.#explainExit(exit, current.isReady);
+    if (!current.isKilled && !this.#context.stopped.aborted) this.#explainExit(exit, current);
   }
 
-  #explainExit(exit: Exit, wasReady: boolean): void {
+  #explainExit(exit: Exit, { isReady: wasReady, hasMetFailingDisk }: Incarnation): void {
     const { time } = this.#context;
     const reportCrash = (reason: string): void => this.#context.reportCrash(this.#id, reason);
     const machineError = this.#machine.diagnose?.(exit);
     if (machineError) return time.fail(machineError);
     this.#awaitsDisk = this.#isDiskFailing;
     if (this.#awaitsDisk) return void this.#diskExits++;
+    if (hasMetFailingDisk && !wasReady) return;
     if (this.isDamaged) return this.#log.note('stays down, because its files are damaged');
     if (wasReady && performance.now() < this.#diskHealedAt + BLAME_MS)
       return void this.start().catch((error: Error) => reportCrash(error.message));
@@ -182,41 +188,41 @@ export class ProcessNode implements NodeControl, MachineEvents {
 
   async #untilReady(current: Incarnation, interrupted: AbortSignal, signal?: AbortSignal): Promise<void> {
     const { startTimeoutMs } = this.#program;
-    let problem = this.#context.network().listenAdvice?.(this.#id);
+    let problem: string | undefined;
     const explain = (text: string): void => void (problem = text);
-    const timedOut = new AbortController();
-    const timer = setTimeout(() => {
-      const details = problem === undefined ? '' : `. ${problem.replace(/\.$/, '')}`;
-      timedOut.abort(new Error(`it was not ready within ${startTimeoutMs} ms${details}`));
-    }, startTimeoutMs);
-    const ended = anySignal(signal, interrupted, current.exited.signal, timedOut.signal);
+    const ended = anySignal(signal, interrupted, current.exited.signal, this.#context.stopped);
+    const timeout = `it was not ready within ${startTimeoutMs} ms`;
+    // This goes on after a timeout, for as long as the node is left running.
+    const becomeReady = async (): Promise<void> => {
+      const { pid, listening } = current;
+      await this.#program.untilReady(this.#id, { pid, listening, signal: ended, explain });
+      current.isReady = this.#hasStarted = true;
+    };
     try {
-      await new Promise<void>((resolve, reject) => {
-        ended.throwIfAborted();
-        ended.addEventListener('abort', () => reject(ended.reason as Error));
-        const { pid, listening } = current;
-        this.#program.untilReady(this.#id, { pid, listening, signal: ended, explain }).then(resolve, reject);
-      });
-      current.isReady = true;
+      await withTimeout(startTimeoutMs, timeout, becomeReady, ended);
     } catch (error) {
       signal?.throwIfAborted();
-      if (!interrupted.aborted) await this.#failStart(current, error as Error);
-    } finally {
-      clearTimeout(timer);
+      if (interrupted.aborted || this.#context.stopped.aborted) return;
+      // The target is not to blame for a failure of the engine or of a proxy.
+      if (error instanceof DockerError || (error as NodeJS.ErrnoException).code === 'EADDRINUSE') throw error;
+      const { message } = error as Error;
+      if (message === timeout) problem ??= await this.#context.network().listenAdvice?.(this.#id);
+      const details = message === timeout && problem !== undefined ? `. ${problem.replace(/\.$/, '')}` : '';
+      await this.#failStart(current, message + details);
     }
   }
 
-  /** Cleans up after a failed start, and throws its error unless a disk fault explains it. */
-  async #failStart(current: Incarnation, error: Error): Promise<void> {
-    // The target is not to blame for a failure of the engine or of a proxy.
-    if (error instanceof DockerError || (error as NodeJS.ErrnoException).code === 'EADDRINUSE') throw error;
-    if (current.exit === undefined) await this.kill();
-    const exit = current.exit ?? { wasSpawned: true, code: null, description: 'could not be killed' };
+  /** Handles a start that has failed for a reason, and throws its error unless a disk fault explains it. */
+  async #failStart(current: Incarnation, reason: string): Promise<void> {
+    // A restart may be waiting for a peer that another fault has cut off, so it gets to continue.
+    if (current.exit === undefined && (!this.#hasStarted || current.hasMetFailingDisk)) await this.kill();
+    const exit = current.exit ?? { wasSpawned: true, code: null, description: 'is still starting' };
     const machineError = current.isKilled ? undefined : this.#machine.diagnose?.(exit);
     if (machineError) throw machineError;
     this.#awaitsDisk = this.#isDiskFailing;
-    if (this.#awaitsDisk) this.#diskExits++;
-    if (!this.#awaitsDisk && !this.isDamaged) throw this.#program.startError(this.#id, error.message, exit);
+    if (this.#awaitsDisk || this.isDamaged) return;
+    if (!current.hasMetFailingDisk) throw this.#program.startError(this.#id, reason, exit);
+    await this.start();
   }
 
   /** Whether the disk is returning errors, which may make a server exit. */
@@ -232,6 +238,7 @@ export class ProcessNode implements NodeControl, MachineEvents {
       fail: (failure) => {
         this.#diskFailure = failure;
         this.#diskFailureCount++;
+        if (this.#current) this.#current.hasMetFailingDisk ||= this.#isDiskFailing;
         return noting(failureNotes[failure], disk.fail(failure));
       },
       heal: () => this.#healDisk(),

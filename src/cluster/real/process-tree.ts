@@ -3,7 +3,7 @@
 // import packages.
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProcessState } from '../../api/monitor.js';
 import { procStat } from './owner.js';
@@ -59,15 +59,29 @@ export function trySignal(pid: number, signal: NodeJS.Signals | 0): boolean {
   }
 }
 
-/** Returns a predicate for the processes of a local node: those in its process group, and those with its marker. */
-export function localMembers(leader: number, marker: string): (entry: ProcessEntry) => boolean {
-  // Older processes cannot have inherited the marker, so their environments need not be read.
+/** Returns the name of the pipe that is a process's standard output, such as `socket:[1234]`, or else an empty string. */
+export function outputPipeOf(pid: number): string {
+  try {
+    const name = readlinkSync(`/proc/${pid}/fd/1`);
+    return /^(socket|pipe):/.test(name) ? name : '';
+  } catch {
+    return '';
+  }
+}
+
+/**
+ * Returns a predicate for the processes of a local node: those in its process group, those with its marker, and those that
+ * write to its output pipe. The last finds daemons that have overwritten their environment with a process title.
+ */
+export function localMembers(leader: number, marker: string, pipe: string): (entry: ProcessEntry) => boolean {
+  // Older processes cannot have inherited anything, so they need not be inspected.
   const startedAt = Number(procStat(leader)[19] ?? 0);
   return ({ pid, group, started }) => {
     if (group === leader) return true;
+    if (!(Number(started) >= startedAt)) return false;
+    if (pipe !== '' && outputPipeOf(pid) === pipe) return true;
     try {
-      const isNewer = Number(started) >= startedAt;
-      return isNewer && readFileSync(`/proc/${pid}/environ`).includes(`${MARKER_VARIABLE}=${marker}\0`);
+      return readFileSync(`/proc/${pid}/environ`).includes(`${MARKER_VARIABLE}=${marker}\0`);
     } catch {
       return false;
     }

@@ -135,7 +135,7 @@ class RealCluster implements ClusterContext {
     for (let attempt = 1; ; attempt++) {
       signal.throwIfAborted();
       try {
-        await this.#program.prepare?.();
+        await this.#program.prepare?.(signal);
         this.#deployment = await this.#runtime.create(this, this.#program, signal);
         await this.#startNodes(signal);
         await this.#program.afterStart?.(signal);

@@ -152,8 +152,8 @@ export interface Network {
   up?(node: string, exited: AbortSignal): Promise<void>;
   /** Called when a node has exited or is about to. */
   down?(node: string): Promise<void>;
-  /** Returns a sentence that says where a node must listen. */
-  listenAdvice?(node: string): string;
+  /** Returns a sentence that says where a node must listen, and where it does. */
+  listenAdvice?(node: string): Promise<string>;
 }
 
 /** A port of every node. */
@@ -227,7 +227,7 @@ export interface Startup {
   readonly pid: number | undefined;
   /** Resolves when all its ports accept connections. */
   readonly listening: Promise<void>;
-  /** Aborted when the node has exited, has been paused, or has run out of time. */
+  /** Aborted when the node has exited, or has been paused. */
   readonly signal: AbortSignal;
   /** Records why the node is not ready yet, as a sentence for the error message in case it never is. */
   readonly explain: (problem: string) => void;
@@ -246,7 +246,7 @@ export interface Program {
   /** How long a node may take to become ready. */
   readonly startTimeoutMs: number;
   /** Runs before the runtime creates anything. */
-  prepare?(): Promise<void>;
+  prepare?(signal: AbortSignal): Promise<void>;
   /** Returns a node's command. Called before each start. */
   command(node: string): Command;
   /** Resolves when a node is ready. Called again if a pause interrupts it. */

@@ -41,7 +41,7 @@ export class SimulatedDisk implements Disk {
   /** Extra latency of each fsync. */
   extraSyncMs = 0;
   /** What faults have done to this disk. */
-  readonly counters: Record<keyof DiskCounters, number> = {
+  readonly counters: Record<Exclude<keyof DiskCounters, 'calls'>, number> = {
     failedCalls: 0,
     delayedSyncs: 0,
     ignoredSyncs: 0,

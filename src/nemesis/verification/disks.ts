@@ -12,7 +12,7 @@ import {
   withValue,
 } from './observer.js';
 
-type Counter = keyof DiskCounters;
+type Counter = Exclude<keyof DiskCounters, 'calls'>;
 
 /** The counters of a power failure. It is still a kill if they do not change. */
 const OPTIONAL: ReadonlySet<Counter> = new Set(['discardedWrites', 'crashPoints']);
@@ -25,6 +25,8 @@ export class DiskObserver implements Observer {
     { readonly counters: Set<Counter>; readonly before: Measured<Partial<DiskCounters> | undefined> }
   >();
   readonly #indirect: IndirectEvidence;
+  /** The nodes that lost power. */
+  readonly #unpowered = new Set<string>();
   /** Whether the fault is about disks, so that killing nodes is only a means to that end. */
   isEssential = false;
 
@@ -45,6 +47,12 @@ export class DiskObserver implements Observer {
     this.#indirect.add(nodes);
   }
 
+  /** Like `add`, for a power failure. */
+  addPowerFailure(nodes: readonly string[]): void {
+    this.add(nodes, 'discardedWrites');
+    for (const node of nodes) this.#unpowered.add(node);
+  }
+
   /** Waits for the counters to be read, which must not race with a primitive that changes them at once. */
   whenCounting(nodes: readonly string[]): Measured<unknown> {
     return forEach(nodes, (node) => this.#disks.get(node)?.before);
@@ -55,6 +63,16 @@ export class DiskObserver implements Observer {
   }
 
   afterHealing(): Measured<readonly Finding[]> {
+    const disks = forEach(this.#unpowered, (node) => this.#context.monitor.disk(node));
+    return withValue(disks, (counters) => {
+      if (counters.length === 0 || counters.some((disk) => disk?.calls !== 0)) return this.#changes();
+      // The nodes' data is elsewhere, so this was merely a kill and says nothing about durability.
+      this.isEssential = true;
+      return [noEffect('disk-unused', [...this.#unpowered].slice(0, 1))];
+    });
+  }
+
+  #changes(): Measured<readonly Finding[]> {
     const perDisk = forEach(this.#disks, ([node, { counters, before }]) =>
       withValue(allValues([before, this.#context.monitor.disk(node)]), ([from, to]) =>
         [...counters].map((counter) => {

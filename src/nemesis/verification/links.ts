@@ -46,7 +46,7 @@ export class LinkObserver implements Observer {
   readonly #indirect: IndirectEvidence;
   /** All links between nodes. It is measured if the fault affects clients. */
   #peers: Group | undefined;
-  #bypasses: readonly Link[] = [];
+  #bypasses: readonly (readonly string[])[] = [];
 
   constructor(context: Context) {
     this.#context = context;

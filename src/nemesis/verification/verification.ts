@@ -161,7 +161,7 @@ export class Verification {
       ),
       ...(losePower && {
         losePower: (nodes, failure) => {
-          disks.add(nodes, 'discardedWrites');
+          disks.addPowerFailure(nodes);
           return stop(nodes, 'down', () => losePower(nodes, failure));
         },
       }),

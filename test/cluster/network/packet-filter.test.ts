@@ -20,6 +20,7 @@ function create() {
   const filterOf = (id: string): PacketFilter => ({
     install: async () => {},
     isListening: async () => true,
+    listeners: async () => [],
     setFaults: async (lanes) => void (calls.push(`set ${id}`), faults.set(id, lanes)),
     reset: async (lanes) => void calls.push(`reset ${id} ${lanes.join()}`),
     async counters() {

@@ -16,6 +16,7 @@ import { connectionError } from '../../real/probes.js';
 import type { Addresses, LinkChange, Port } from '../../real/runtime.js';
 import { totalOf } from '../link-state.js';
 import { type AddressBook, lookUp } from './address-book.js';
+import { OwnConnections } from './bypasses.js';
 import { type ClaimedPorts, claimPorts } from './claim-ports.js';
 import { DatagramRelays } from './datagrams.js';
 import { LinkCondition } from './link.js';
@@ -34,6 +35,7 @@ export class RelayNetwork {
   readonly book: AddressBook;
   readonly #nodes: readonly string[];
   readonly #claim: ClaimedPorts;
+  readonly #own = new OwnConnections();
   readonly #datagrams: DatagramRelays;
   readonly #links = new Map<string, LinkCondition>();
   readonly #listeners = new Map<string, readonly Listener[]>();
@@ -111,11 +113,17 @@ export class RelayNetwork {
     );
   }
 
+  /** Returns the connections that the relays have made to the nodes. */
+  connections(): string[] {
+    return this.#own.names();
+  }
+
   /** Closes all connections and releases the ports. */
   stop(): void {
     for (const up of this.#up.values()) up.abort();
     for (const relay of this.#relays) relay.stop();
     this.#datagrams.stop();
+    this.#own.stop();
     this.#claim.release();
   }
 

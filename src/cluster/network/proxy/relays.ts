@@ -9,7 +9,7 @@ import { compiledFile } from '../../../base/compiled-file.js';
 import { PendingRequests } from '../../real/pending-requests.js';
 import { describeExit } from '../../real/process-control.js';
 import type { Addresses, LinkChange, Network, Port } from '../../real/runtime.js';
-import { findBypasses } from './bypasses.js';
+import { BypassFinder } from './bypasses.js';
 import { type AddressBook, lookUp } from './address-book.js';
 import type { RelayNetwork } from './relay-network.js';
 
@@ -25,7 +25,7 @@ export type RelayGreeting = { readonly book: AddressBook } | { readonly error: s
 /** A remote call of a `RelayNetwork` method. */
 export interface RelayRequest {
   readonly id: number;
-  readonly method: 'up' | 'down' | 'change' | 'reset' | 'counters';
+  readonly method: 'up' | 'down' | 'change' | 'reset' | 'counters' | 'connections';
   readonly args: readonly unknown[];
 }
 
@@ -45,12 +45,14 @@ export class Relays implements Network {
   readonly #child: ChildProcess;
   readonly #book: AddressBook;
   readonly #pending = new PendingRequests<Omit<RelayResponse, 'id'>>();
+  readonly #bypasses: BypassFinder;
   #lastId = 0;
   #isStopped = false;
 
   private constructor(child: ChildProcess, book: AddressBook, onFailure: (error: Error) => void) {
     this.#child = child;
     this.#book = book;
+    this.#bypasses = new BypassFinder(book, () => this.#call('connections'));
     child.on('message', ({ id, ...response }: RelayResponse) => {
       this.#pending.settle(id, response);
       if (this.#pending.size === 0) child.channel?.unref();
@@ -97,15 +99,17 @@ export class Relays implements Network {
   }
 
   /** Implements `FaultMonitor.bypasses`, given the IDs of each node's processes. */
-  bypasses(processes: ReadonlyMap<string, readonly number[]>): Promise<Link[]> {
-    return findBypasses(this.#book, processes);
+  bypasses(processes: ReadonlyMap<string, readonly number[]>): Promise<(readonly string[])[]> {
+    return this.#bypasses.find(processes);
   }
 
   change(links: readonly Link[], change: LinkChange): Promise<void> {
+    this.#bypasses.start();
     return this.#call('change', links, change);
   }
 
   reset(links: readonly Link[]): Promise<void> {
+    this.#bypasses.start();
     return this.#call('reset', links);
   }
 
@@ -142,6 +146,7 @@ export class Relays implements Network {
   /** Kills the process, and with it all connections. */
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.#bypasses.stop();
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     this.#child.ref();
     this.#child.kill('SIGKILL');

@@ -1,6 +1,7 @@
 // Runs the nodes that `server()` defines: programs in any language, which clients call through the target's own
 // functions. operator.ts implements failover and membership changes with the target's hooks.
 
+import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
@@ -30,6 +31,7 @@ import { createOperator, type Joins, untilJoined } from './operator.js';
 
 const DEFAULT_START_TIMEOUT_MS = 30_000;
 const POLL_MS = 50;
+const CRASH_SIGNALS: ReadonlySet<string> = new Set(['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGABRT']);
 
 /** The servers of one run. */
 export interface ServerOptions {
@@ -49,12 +51,13 @@ export interface ServerOptions {
 
 const installations = new WeakMap<ServerDefinition, Promise<void>>();
 
-async function runInstall(command: readonly string[], cwd: string): Promise<void> {
+async function runInstall(command: readonly string[], cwd: string, cancelSignal: AbortSignal): Promise<void> {
   const [program, ...args] = toArgv(command);
   const { failed, all, shortMessage } = await execa(program, args, {
     cwd,
     all: true,
     reject: false,
+    cancelSignal,
     stdin: 'ignore',
   });
   if (failed)
@@ -103,12 +106,16 @@ class ServerProgram implements Program {
   }
 
   /** Runs the definition's `install` command, at most once per process. */
-  async prepare(): Promise<void> {
+  async prepare(signal: AbortSignal): Promise<void> {
     const definition = this.#definition;
     if (!definition.install) return;
     if (!installations.has(definition))
-      installations.set(definition, runInstall(definition.install, this.#cwd));
-    await installations.get(definition);
+      installations.set(definition, runInstall(definition.install, this.#cwd, signal));
+    // The command's children may keep its output open after it has been canceled.
+    const installation = installations.get(definition) as Promise<void>;
+    await Promise.race([installation, once(signal, 'abort')]);
+    if (signal.aborted) installations.delete(definition);
+    signal.throwIfAborted();
   }
 
   command(id: string): Command {
@@ -163,8 +170,10 @@ class ServerProgram implements Program {
     throw new NodeStartError(`Node ${node} ${reason}.\n${this.#context.log(node).tail()}`);
   }
 
-  diagnose(_id: string, { description }: Exit, wasReady: boolean): string | undefined {
-    return wasReady ? `it ${description}` : undefined;
+  diagnose(_id: string, { description, signal }: Exit, wasReady: boolean): string | undefined {
+    if (wasReady) return `it ${description}`;
+    // A server may refuse to start for a good reason, such as a lack of peers, but it never has one to die like this.
+    return CRASH_SIGNALS.has(signal ?? '') ? `it ${description} while it was starting` : undefined;
   }
 
   /** Adds the clients, the `joined` check, and the target's failover and membership hooks. */

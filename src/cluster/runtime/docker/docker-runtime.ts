@@ -17,7 +17,9 @@
 // engine-watch.ts, images.ts, server-image.ts, resources.ts and code-archive.ts deal with Docker itself.
 
 import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
 import { type Capability, DEFAULT_MEMORY_MB, type KeptCluster } from '../../../api/cluster.js';
+import { shortPath } from '../../../base/files.js';
 import { whenAllSettled } from '../../../base/timeout.js';
 import { FilteredNetwork } from '../../network/packet-filter.js';
 import type { ClusterContext, Deployment, Program, Runtime } from '../../real/runtime.js';
@@ -54,6 +56,7 @@ export class DockerRuntime implements Runtime {
   #engine: Engine | undefined;
   #containers = new Map<string, NodeContainers>();
   #dataDir = DEFAULT_DATA_DIR;
+  #dir = '';
   #isKept = false;
 
   constructor(options: DockerOptions = {}) {
@@ -65,6 +68,7 @@ export class DockerRuntime implements Runtime {
     const { container = {}, ports } = program;
     const { dataDir, diskMb = 0 } = container;
     this.#dataDir = dataDir ?? DEFAULT_DATA_DIR;
+    this.#dir = context.dir;
     const code = packAgent(container.modules);
     const engine = (this.#engine = await openEngine());
     const labels = runLabels(this.runId, mayKeep);
@@ -119,8 +123,9 @@ export class DockerRuntime implements Runtime {
     return {
       description: [
         `The containers are still running: ${names.join(', ')}`,
-        `  Open a shell:  docker exec -it ${names[0]} sh`,
+        `  Open a shell:  docker exec -it ${names[0]} sh (or in ${names[0]}-holder, if the image has none)`,
         `  Copy the data: docker cp ${names[0]}:${this.#dataDir} .`,
+        `  Read the logs: ${shortPath(join(this.#dir, 'logs'))}`,
         '  Remove them:   npx splitbrain clean',
       ].join('\n'),
       remove: async () => void (await removeRun(this.#engine as Engine, this.runId)),

@@ -17,7 +17,7 @@ import { dataDirOf, type NodeLog } from '../../real/node-log.js';
 import { timestampOutput } from '../../real/output.js';
 import { exitOf, ProcessControl, type Spawned, spawnFailure } from '../../real/process-control.js';
 import { ProcessNode } from '../../real/process-node.js';
-import { localMembers, MARKER_VARIABLE } from '../../real/process-tree.js';
+import { localMembers, MARKER_VARIABLE, outputPipeOf } from '../../real/process-tree.js';
 import {
   type ClusterContext,
   type Command,
@@ -30,20 +30,20 @@ import {
 } from '../../real/runtime.js';
 
 /** Remembers the last line of its input. At EOF, it runs its arguments on that line unless the line is empty. */
-const REAPER_SCRIPT = `while read -r line; do nodes=$line; done; [ -z "$nodes" ] || exec "$@" $nodes`;
+const REAPER_SCRIPT = `set -f; while read -r line; do nodes=$line; done; [ -z "$nodes" ] || exec "$@" $nodes`;
 
 /**
  * Kills a cluster's processes when the controller exits, however that happens. A node cannot be trusted to notice by
  * itself, because it may be paused or stuck in a loop. A shell does the waiting, because it starts faster than Node.js.
  */
 class Reaper {
-  /** The process ID and the marker of each running node, in the form that reap.ts takes. */
+  /** The process ID, marker and output pipe of each running node, in the form that reap.ts takes. */
   readonly #nodes = new Set<string>();
   #shell: ChildProcess | undefined;
 
   /** Registers a node's main process, and returns a function that unregisters it. */
-  add(leader: number, marker: string): () => void {
-    const node = `${leader}:${marker}`;
+  add(leader: number, marker: string, pipe: string): () => void {
+    const node = `${leader},${marker},${pipe}`;
     this.#nodes.add(node);
     this.#shell ??= startReaperShell();
     this.#update();
@@ -94,10 +94,11 @@ function spawnLocal(command: Command, log: NodeLog, reaper: Reaper): Spawned {
   if (stdin && stdout) attach?.(stdin, stdout);
   for (const stream of attach ? [stderr] : [stdout, stderr])
     if (stream) timestampOutput(stream, (bytes) => log.write(bytes));
-  const unregister = pid === undefined ? undefined : reaper.add(pid, marker);
+  const pipe = pid === undefined ? '' : outputPipeOf(pid);
+  const unregister = pid === undefined ? undefined : reaper.add(pid, marker, pipe);
   return {
     pid,
-    isMember: pid === undefined ? () => false : localMembers(pid, marker),
+    isMember: pid === undefined ? () => false : localMembers(pid, marker, pipe),
     exited: new Promise<Exit>((done) => {
       child.on('error', ({ message }) => done(spawnFailure(message)));
       child.once('exit', (code, signal) => done(exitOf(code, signal)));

@@ -347,6 +347,7 @@ const wrappers = {
   'a session of its own': ['setsid', '--fork', '--wait'],
   'a session of its own, without its environment': ['env', '-i', '/usr/bin/setsid', '--fork', '--wait'],
   'an orphaned session': ['sh', '-c', 'setsid --fork "$@"; sleep 600', 'sh'],
+  'an orphaned session, without its environment': ['sh', '-c', 'setsid --fork env -i "$@"; sleep 600', 'sh'],
 };
 
 describe.runIf(process.platform === 'linux').each(Object.entries(wrappers))(
@@ -405,6 +406,35 @@ test('an error in the ready check means that the server is not ready yet', async
   let calls = 0;
   await create(http, { ready: () => ++calls > 2 || Promise.reject(new Error('503')) }, ['n1']).start();
   expect(calls).toBe(3);
+});
+
+test('a server that dies of a fatal signal while it restarts has crashed, but one that refuses to start has not', async () => {
+  let script = 'exec "$@"';
+  const cluster = create(http, { command: (context) => ['sh', '-c', script, 'sh', ...command(context)] }, [
+    'n1',
+  ]);
+  const crashes: string[] = [];
+  cluster.onCrash((_, reason) => crashes.push(reason));
+  await cluster.start();
+  await cluster.faults.kill(['n1'], 'kept');
+  for (script of ['exit 1', 'ulimit -c 0; kill -SEGV $$'])
+    await expect(cluster.faults.restart(['n1'])).rejects.toThrow('did not start');
+  expect(crashes).toEqual(['it exited on SIGSEGV while it was starting']);
+});
+
+test('a restart that takes too long is reported, but may still finish', async () => {
+  let isReady = true;
+  const cluster = create(http, { ready: () => isReady, startTimeoutMs: 4_000 }, ['n1']);
+  await cluster.start();
+  await cluster.faults.kill(['n1'], 'kept');
+  isReady = false;
+  await expect(cluster.faults.restart(['n1'])).rejects.toThrow('was not ready within');
+  expect((await invoke(cluster, 'read')).value).toMatchObject({ starts: 2 });
+});
+
+test('an interrupt does not wait for the install command', async () => {
+  const start = create(http, { install: ['sleep', '600'] }).start(AbortSignal.timeout(100));
+  await expect(start).rejects.toThrow(/timeout/);
 });
 
 test('keep leaves the data, but no processes', async () => {

@@ -61,10 +61,11 @@ describeWithDocker('power loss in a container', () => {
     { save: 'rename-unsynced-directory', valid: false },
     { save: 'rename-unsynced-file', valid: false },
     { save: 'rename', valid: true },
+    { save: 'rename-elsewhere', valid: 'unknown' },
   ])('a store that saves by $save is valid: $valid', async ({ save, valid }, { expect }) => {
     const verdict = await verdictOf(save);
     expect(verdict.valid, verdict.reasons.join('\n')).toBe(valid);
     const violated = verdict.results.filter(({ holds }) => holds === false).map(({ guarantee }) => guarantee);
-    expect(violated.includes('linearizability')).toBe(!valid);
+    expect(violated.includes('linearizability')).toBe(valid === false);
   });
 });

@@ -202,6 +202,27 @@ describeWithDocker('servers in any language, in containers', () => {
     expect(readFileSync(join(dir, 'logs', 'n1.log'), 'utf8')).toContain('ENOSPC');
   });
 
+  test('a server that meets a disk error while it starts is restarted, even if it exits only after the healing', async () => {
+    const script = `const fs = require('node:fs');
+      const [host, port, folder] = process.argv.slice(1);
+      const sync = () => { try { fs.fsyncSync(fs.openSync(folder + '/log', 'a')); return true; } catch { return false; } };
+      if (sync()) require('node:http').createServer((_, response) => response.end('1')).listen(port, host);
+      else setInterval(() => sync() && process.exit(1), 50);`;
+    const cluster = create(
+      { command: ({ host, port, dir: data }) => ['node', '-e', script, host, port, data] },
+      { nodes: ['n1'], needs: ['fsync'] },
+    );
+    await cluster.start();
+    await cluster.faults.kill(['n1'], 'kept');
+    await cluster.faults.failDisk(['n1'], 'error');
+    const restarted = cluster.faults.restart(['n1']);
+    const failedCalls = async () => (await cluster.monitor?.disk('n1'))?.failedCalls;
+    await expect.poll(failedCalls, { timeout: 30_000 }).toBeGreaterThan(0);
+    await cluster.faults.healDisk(['n1']);
+    await restarted;
+    expect(await read(cluster, 'n1')).toBe(1);
+  });
+
   test('a power loss discards unsynced writes, and fsync can be slow, fail or lie', async () => {
     const cwd = join(dir, 'power');
     mkdirSync(cwd, { recursive: true });
@@ -282,7 +303,7 @@ describeWithDocker('servers in any language, in containers', () => {
         join(cwd, 'Dockerfile'),
         `FROM ${holderImageTag()}
        COPY server.cjs /srv/
-       RUN install -d -o 1234 /var/lib/app && echo seed > /var/lib/app/file
+       RUN install -d -o 1234 /var/lib/app && echo seed > /var/lib/app/file && ln -s /var/lib /link
        USER 1234
        ENV GREETING=hello
        WORKDIR /var/lib/app
@@ -296,7 +317,7 @@ describeWithDocker('servers in any language, in containers', () => {
        fs.writeFileSync('unsynced', 'x');
        require('node:http').createServer((_, response) => response.end(JSON.stringify(facts.join(' ')))).listen(80);`,
       );
-      const fixed = { ports: { http: 80 }, dataDir: '/var/lib/app' };
+      const fixed = { ports: { http: 80 }, dataDir: '/link/app' };
       const built = create({ ...fixed, dockerfile: 'Dockerfile' }, { cwd, nodes: ['n1'], needs: ['power'] });
       await built.start();
       expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default file');
@@ -304,9 +325,13 @@ describeWithDocker('servers in any language, in containers', () => {
       await built.faults.restart(['n1']);
       expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default file');
       await built.faults.kill(['n1'], 'kept');
+      await built.faults.restart(['n1']);
+      expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default file unsynced');
+      // A wiped directory is like a new volume, which has the image's files.
+      await built.faults.kill(['n1'], 'kept');
       await built.faults.disks?.wipe(['n1']);
       await built.faults.restart(['n1']);
-      expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default');
+      expect(await read(built, 'n1')).toBe('1234 hello /var/lib/app default file');
 
       const { Image, Mounts } = await docker.getContainer(`splitbrain-${built.runId}-n1`).inspect();
       const image = 'splitbrain-test:own';
@@ -334,11 +359,14 @@ describeWithDocker('servers in any language, in containers', () => {
     const missing = create({ command: () => ['no-such-program'] }, { nodes: ['n1'] });
     await expect(missing.start()).rejects.toThrow(/Node n1 did not start: .*no-such-program.*packages/);
     const notListening = create(
-      { command: () => ['node', '-e', 'setInterval(() => {}, 1000)'], startTimeoutMs: 300 },
+      {
+        command: () => ['node', '-e', 'require("net").createServer().listen(81, "127.0.0.1")'],
+        startTimeoutMs: 4_000,
+      },
       { nodes: ['n1'] },
     );
     await expect(notListening.start()).rejects.toThrow(
-      /was not ready within 300 ms\. In a container it must listen on/,
+      /was not ready within 4000 ms\. It must listen on .* on port 7000, but it listens on 127\.0\.0\.1:81\./,
     );
   });
 });
@@ -347,6 +375,10 @@ test('server rejects an invalid image definition', () => {
   const command = () => ['true'];
   expect(() => server({ command, packages: ['python3; reboot'] })).toThrow('is not a Debian package name');
   expect(() => server({ command, image: 'own', dockerfile: 'Dockerfile' })).toThrow('not both');
+  expect(() => server({ command, datadir: '/data' } as never)).toThrow(
+    /Unknown field of a server "datadir".* dataDir/,
+  );
+  expect(() => server({ command, ports: [8080] as never })).toThrow('names with numbers');
   expect(() => server({ args: command })).toThrow('A server needs a command');
   expect(() => server({ image: 'own', dataDir: 'data' })).toThrow('must be an absolute path');
   expect(() => server({ image: 'own', ports: { http: 0 } })).toThrow('names with numbers');

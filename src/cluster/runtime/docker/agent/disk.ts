@@ -1,7 +1,17 @@
 // The server's data directory, as the agent controls it from the holder.
 
-import { chownSync, closeSync, mkdirSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import {
+  chownSync,
+  closeSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import type { CrashPoint, DiskFailure, FileCorruption, PowerFailure } from '../../../../api/cluster.js';
 import type { DiskCounters } from '../../../../api/monitor.js';
 import { DataDirectory } from '../../../real/data-directory.js';
@@ -12,6 +22,22 @@ import type { ServerSetup } from './protocol.js';
 
 /** The backup is in the holder, because the disk may be full. */
 const BACKUP_DIR = '/var/backups/data';
+
+/** What the image had in its data directory, which a new volume would start out with. */
+const SEED_DIR = '/var/backups/seed';
+
+/** Resolves a path in the server's container. The kernel would resolve absolute links against the holder's root. */
+function resolveInside(root: string, path: string): string {
+  const follow = (from: string, target: string): string =>
+    resolve(from, target)
+      .split('/')
+      .reduce((parent, name) => {
+        const next = join(parent, name);
+        const isLink = name !== '' && lstatSync(root + next, { throwIfNoEntry: false })?.isSymbolicLink();
+        return isLink ? follow(parent, readlinkSync(root + next)) : next;
+      }, '/');
+  return root + follow('/', path);
+}
 
 /** Grows a file until its file system is full. */
 function fill(file: string): void {
@@ -32,6 +58,8 @@ export class ContainerDisk implements Disk {
   readonly #fuse: FaultyDisk | undefined;
   /** The file that fills a small disk. */
   readonly #ballast: string | undefined;
+  /** The number of calls at the first `flush`, which precedes the first operation. */
+  #initialCalls: number | undefined;
 
   private constructor(files: DataDirectory, fuse: FaultyDisk | undefined, ballast: string | undefined) {
     this.#files = files;
@@ -45,12 +73,13 @@ export class ContainerDisk implements Disk {
     setup: ServerSetup,
     onCrashPoint: () => void,
   ): Promise<ContainerDisk> {
-    const path = launcher.root + setup.dataDir;
+    const path = resolveInside(launcher.root, setup.dataDir);
     mkdirSync(path, { recursive: true });
     const [uid, gid] = launcher.owner;
     if (uid !== 0 && readdirSync(path).length === 0) chownSync(path, uid, gid);
     // A descriptor keeps referring to the files underneath a mount.
     const files = new DataDirectory(`/proc/${process.pid}/fd/${openSync(path, 'r')}`, BACKUP_DIR);
+    if (readdirSync(path).length > 0) await files.saveSeed(SEED_DIR);
     const mount = { launcherPid: launcher.pid, path: setup.dataDir, onCrashPoint };
     const fuse = setup.disk === 'faulty' ? await FaultyDisk.mount(mount) : undefined;
     return new ContainerDisk(
@@ -87,8 +116,9 @@ export class ContainerDisk implements Disk {
     return this.#faults.setCrashPoint(point, failure);
   }
 
-  flush(): Promise<void> {
-    return this.#faults.flush();
+  async flush(): Promise<void> {
+    await this.#faults.flush();
+    this.#initialCalls ??= (await this.#fuse?.counters())?.calls;
   }
 
   backUp(): Promise<void> {
@@ -111,7 +141,12 @@ export class ContainerDisk implements Disk {
   }
 
   async counters(): Promise<Partial<DiskCounters>> {
-    return { ...(await this.#fuse?.counters()), damagedFiles: this.#files.damagedFiles };
+    const { calls, ...counters } = (await this.#fuse?.counters()) ?? {};
+    return {
+      ...counters,
+      ...(calls !== undefined && { calls: calls - (this.#initialCalls ?? 0) }),
+      damagedFiles: this.#files.damagedFiles,
+    };
   }
 
   get #faults(): FaultyDisk | Disk {

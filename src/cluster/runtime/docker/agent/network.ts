@@ -5,6 +5,7 @@
 // which outlive the rules. There is no connection tracking, so faults also affect established connections.
 
 import { execFile } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { isSlowed, type LinkState, type Traffic } from '../../../network/link-state.js';
 import type { PacketFilter } from '../../../network/packet-filter.js';
@@ -14,6 +15,8 @@ import { type ImageTool, startImageTool } from './image-tool.js';
 import { Nftables } from './nftables.js';
 
 const CONNECT_TIMEOUT_MS = 1_000;
+/** Docker's name server listens here, inside each container's network namespace. */
+const DOCKER_DNS = '127.0.0.11';
 const TABLE = 'inet splitbrain';
 /** Each packet on a lossy link draws a number below this. */
 const RESOLUTION = 1_000;
@@ -127,6 +130,16 @@ export class ContainerFilter implements PacketFilter {
         resets: this.#resets[lane] ?? 0,
       };
     });
+  }
+
+  async listeners(): Promise<readonly string[]> {
+    const tables = ['tcp', 'tcp6'].map((name) => readFile(`/proc/net/${name}`, 'utf8').catch(() => ''));
+    const listening = (await Promise.all(tables)).join('').matchAll(/^ *\d+: (\w+):(\w+) \S+ 0A /gm);
+    const addresses = [...listening].map(([, host = '', port = '']) => {
+      const ipv4 = Buffer.from(host.slice(-8), 'hex').reverse().join('.');
+      return `${host.length > 8 && ipv4 === '0.0.0.1' ? '[::1]' : ipv4}:${parseInt(port, 16)}`;
+    });
+    return addresses.filter((address) => !address.startsWith(`${DOCKER_DNS}:`));
   }
 
   async isListening(host: string, ports: readonly number[]): Promise<boolean> {

@@ -22,6 +22,7 @@ struct counters counters;
 // Counts a call. If it is the crash point, drops the request and returns true, and the main loop then cuts the power.
 bool crashes_in(enum call call, fuse_req_t request) {
   struct crash_point *point = &faults.crash_point;
+  counters.calls++;
   if (point->call != call || point->calls_left <= 0 || --point->calls_left > 0) return false;
   point->is_reached = true;
   fuse_reply_none(request);

@@ -101,23 +101,25 @@ static bool contains(const pid_t *processes, size_t count, pid_t process) {
   return false;
 }
 
-// Sends SIGKILL to all descendants of the launcher. A killed process cannot fork, so the search ends.
+// Kills all descendants of the launcher. They are stopped first, so that none forks or loses its parent during the search.
 static void kill_server(void) {
   pid_t *tree = reallocate(NULL, sizeof *tree);
   tree[0] = launcher;
-  for (size_t count = 1, previous = 0; count > previous;) {
+  size_t count = 1;
+  for (size_t previous = 0; count > previous;) {
     previous = count;
     DIR *processes = opendir("/proc");
     require(processes == NULL ? -1 : 0, "list processes");
     for (struct dirent *entry; (entry = readdir(processes)) != NULL;) {
       pid_t process = atoi(entry->d_name);
       if (process <= 0 || contains(tree, count, process) || !contains(tree, count, parent_of(process))) continue;
-      kill(process, SIGKILL);
+      kill(process, SIGSTOP);
       tree = reallocate(tree, (count + 1) * sizeof *tree);
       tree[count++] = process;
     }
     closedir(processes);
   }
+  while (--count > 0) kill(tree[count], SIGKILL);
   free(tree);
 }
 
@@ -166,8 +168,9 @@ static void execute(const char *line) {
   } else if (strcmp(line, "counters") != 0) {
     faults.failure = choose(line, failures);
   }
-  printf("{\"failedCalls\":%ld,\"delayedSyncs\":%ld,\"ignoredSyncs\":%ld,\"discardedWrites\":%ld,\"crashPoints\":%ld}\n",
-         counters.failed_calls, counters.delayed_syncs, counters.ignored_syncs, counters.discarded_writes,
+  printf("{\"calls\":%ld,\"failedCalls\":%ld,\"delayedSyncs\":%ld,\"ignoredSyncs\":%ld,\"discardedWrites\":%ld,"
+         "\"crashPoints\":%ld}\n",
+         counters.calls, counters.failed_calls, counters.delayed_syncs, counters.ignored_syncs, counters.discarded_writes,
          counters.crash_points);
 }
 

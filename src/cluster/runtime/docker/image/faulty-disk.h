@@ -118,7 +118,7 @@ extern struct faults {
 
 // See `DiskCounters` in src/api/monitor.ts.
 extern struct counters {
-  long failed_calls, delayed_syncs, ignored_syncs, discarded_writes, crash_points;
+  long calls, failed_calls, delayed_syncs, ignored_syncs, discarded_writes, crash_points;
 } counters;
 
 bool crashes_in(enum call call, fuse_req_t request);

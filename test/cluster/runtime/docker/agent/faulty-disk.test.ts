@@ -240,6 +240,7 @@ describeWithDocker('the faulty disk', () => {
     await until(() => running('sleep')).toBe(0);
     expect(await counters()).toEqual({
       ...before,
+      calls: (before.calls ?? NaN) + 6,
       crashPoints: before.crashPoints + 1,
       discardedWrites: before.discardedWrites + 1,
     });

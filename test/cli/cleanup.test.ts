@@ -1,7 +1,10 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+// What a run leaves behind: nothing, unless --keep asks for it.
+
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { projectFolder } from '../examples/project-folder.js';
 import { splitbrain } from './splitbrain.js';
 
 const cwd = mkdtempSync(join(tmpdir(), 'splitbrain-keep-'));
@@ -32,4 +35,30 @@ test.each([
 ])('%s is rejected', async (words, message) => {
   const { code, err } = await run(words);
   expect([code, err]).toEqual([254, expect.stringMatching(message)]);
+});
+
+test('uncaught errors in a client end the run, but not before it has cleaned up', async () => {
+  const project = projectFolder({
+    'target.mjs': `
+      import { connect } from 'node:net';
+      import { defineTarget, server } from 'splitbrain';
+      const listen = 'require("net").createServer().listen(process.argv[1])';
+      const unguarded = () => new Promise(() => connect(9, '127.0.0.1'));
+      export default defineTarget({
+        name: 'unguarded',
+        nodes: server({ command: ({ port }) => [process.execPath, '-e', listen, port] }),
+        client: () => ({ read: unguarded, write: unguarded }),
+      });`,
+  });
+  const { code, err } = await splitbrain('test --target ./target.mjs --nodes 1 --faults none'.split(' '), {
+    cwd: project,
+  });
+  expect(code, err).toBe(255);
+  expect(err.match(/^error: /gm), err).toHaveLength(1);
+  expect(err).toContain("an 'error' listener");
+  const files = readdirSync(join(project, 'store'), { recursive: true }).map((file) =>
+    basename(String(file)),
+  );
+  expect(files).toContain('environment.json');
+  expect(files).not.toContain('nodes');
 });
