@@ -41,7 +41,7 @@ export function describeMeasurements(measured: Measurements = {}): string {
   const { unit = 'messages', skewMs } = measured;
   return present([
     ...quantities.map((name) => !!measured[name] && phrases[name](measured[name], units[unit] ?? 'message')),
-    skewMs !== undefined && `skew read back: ${formatSkew(skewMs)}`,
+    skewMs !== undefined && `largest measured skew ${formatSkew(skewMs)}`,
   ]).join(', ');
 }
 

@@ -13,15 +13,12 @@ function describeSlowestRecovery(faults: readonly FaultImpact[]): string | false
   return slowestMs > 0 && `slowest recovery ${formatMs(slowestMs)}`;
 }
 
-const describeLeaderChanges = (count: number | undefined): string =>
-  count === undefined ? 'leader changes unknown' : pluralize(count, 'leader change');
-
 /** Summarizes the impact of all faults in a few phrases. Returns undefined if there were none. */
 export function describeImpact(impact: RunImpact | undefined, label = 'Impact'): string | undefined {
   if (!impact) return undefined;
   const { leaderChanges, outages, unavailableMs, faults } = impact;
   const phrases = [
-    describeLeaderChanges(leaderChanges),
+    leaderChanges !== undefined && pluralize(leaderChanges, 'leader change'),
     outages === 0
       ? 'no outage'
       : `unavailable for ${formatMs(unavailableMs)} in ${pluralize(outages, 'outage')}`,
@@ -30,7 +27,7 @@ export function describeImpact(impact: RunImpact | undefined, label = 'Impact'):
   return `${label}: ${present(phrases).join('; ')}.`;
 }
 
-/** Summarizes the impact of each kind of fault: `kill: 2 of 5 with an outage, …`. */
+/** Summarizes the impact of each kind of fault: `kill: 2 of 5 overlapped an outage, …`. */
 export function describeImpactByKind(impact: RunImpact | undefined): string[] {
   return [...groupBy(impact?.faults ?? [], ({ kind }) => kind)].map(([kind, faults]) => {
     const count = (matches: (fault: FaultImpact) => boolean): number => faults.filter(matches).length;
@@ -39,7 +36,7 @@ export function describeImpactByKind(impact: RunImpact | undefined): string[] {
       `${outOf(
         count(({ unavailableMs }) => unavailableMs > 0),
         faults.length,
-      )} with an outage`,
+      )} overlapped an outage`,
       late > 0 && `${formatCount(late)} started during one`,
       impact?.leaderChanges !== undefined &&
         `${formatCount(count(({ leaderChanges = 0 }) => leaderChanges > 0))} with a leader change`,
@@ -91,6 +88,7 @@ export function impactNotes({ verdict, clusterKind }: RunRecord): string[] {
   const observed = impact?.leaderChanges === 0 ? 'no outage and no leader change' : 'no outage';
   return present([
     isUndisturbed &&
+      impact.faults.some(({ kind }) => kind !== 'clock') &&
       !causes?.some(({ kind }) => kind === 'ineffective-fault') &&
       `The faults caused ${observed}, so failover may be untested. Try a longer --fault-duration or --time-limit.`,
     refusedByFollowers > executed / 4 &&

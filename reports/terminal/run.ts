@@ -147,10 +147,9 @@ function overview(run: RunRecord): string[] {
     .find((count) => typeof count === 'number');
   return present([
     present([counts, describeShortfall(verdict.evidence)]).join(' '),
-    // The summary of a failure needs its space for the anomaly.
-    ...(verdict.valid === false
-      ? []
-      : [summarizeEffects(verdict.faults), ...ineffectiveNotes(verdict).slice(0, MAX_INEFFECTIVE)]),
+    // A failure needs its space for the anomaly. On a real cluster, though, the effects are often its best explanation.
+    (verdict.valid !== false || run.clusterKind !== 'simulation') && summarizeEffects(verdict.faults),
+    ...(verdict.valid === false ? [] : ineffectiveNotes(verdict).slice(0, MAX_INEFFECTIVE)),
     ...verdict.faults.map(describeFaultFailure),
     verdict.valid !== false && describeImpact(verdict.impact),
     ...describePerformance(run).map(([name, value]) => `${capitalize(name)}: ${value}.`),

@@ -264,11 +264,11 @@ export type Capability =
 /** The capabilities that a cluster lacks, each with the reason as a clause. */
 export type UnsupportedCapabilities = Readonly<Partial<Record<Capability, string>>>;
 
-const NO_COMMAND = 'existing({ commands }) has no command for it';
+const NO_COMMAND = 'splitbrain cannot inject it into an existing cluster';
 
 const unsupportedOnRealClusters: UnsupportedCapabilities = {
   corrupt: 'TCP detects corrupted packets and retransmits them',
-  hardware: 'nodes use real CPUs',
+  hardware: 'only simulated nodes can be slowed down',
 };
 
 /** The capabilities that each kind of cluster lacks when its nodes are replicas on a `Host`. */

@@ -231,6 +231,8 @@ export class HistoryBuilder {
     else if (f === 'heal' && window) {
       window.to = time;
       const measured = effect === undefined ? undefined : faultEffectSchema.safeParse(effect).data;
+      // A heal that failed is already in `failedFaults`, so what it left behind is not a second failure.
+      if (error) delete measured?.unhealed;
       if (measured) window.effect = measured;
     } else if (f === 'inject' && !window) {
       this.#windows.set(id, withCurrentKind({ id, kind, value, from: time, to: Infinity }));

@@ -39,25 +39,36 @@ const anyOffset = eitherSign(
 
 const anyDrift = fc.integer({ min: -MAX_DRIFT_PPM, max: MAX_DRIFT_PPM });
 
-/** Returns values from a tenth of a limit up to it. Half of them are the limit itself, where a system is most at risk. */
+/** Returns values from a tenth of a limit up to it. Most are the limit itself, where a system is most at risk. */
 function upTo(limit: number): Arbitrary<number> {
   const fraction = fc.integer({ min: 10, max: 100 }).map((percent) => Math.ceil((limit * percent) / 100));
-  return eitherSign(fc.oneof(fc.constant(limit), fraction).map((size) => Math.min(size, limit)));
+  const size = fc.oneof({ weight: 4, arbitrary: fc.constant(limit) }, { weight: 1, arbitrary: fraction });
+  return eitherSign(size.map((value) => Math.min(value, limit)));
 }
 
 function drawFields(nodes: readonly string[], maxSkew: ClockSetting | undefined): Arbitrary<ClockFields> {
   const offsetMs = maxSkew ? upTo(maxSkew.offsetMs) : anyOffset;
   const driftPpm = maxSkew ? upTo(Math.min(maxSkew.driftPpm, MAX_DRIFT_PPM)) : anyDrift;
   const periodMs = fc.integer({ min: 200, max: 600 });
-  const jumps = fc.record({ nodes: someNodes(nodes), shape: fc.constant('jump' as const), offsetMs });
-  const drifts = fc.record({ nodes: someNodes(nodes), shape: fc.constant('drift' as const), driftPpm });
+  // A bound is about clocks that disagree, so one node keeps the true time.
+  const skewed = maxSkew
+    ? fc.shuffledSubarray([...nodes], { minLength: 1, maxLength: Math.max(1, nodes.length - 1) })
+    : someNodes(nodes);
+  const jumps = fc.record({ nodes: skewed, shape: fc.constant('jump' as const), offsetMs });
+  const drifts = fc.record({ nodes: skewed, shape: fc.constant('drift' as const), driftPpm });
   const strobes = fc.record({
-    nodes: someNodes(nodes),
+    nodes: skewed,
     shape: fc.constant('strobe' as const),
     offsetMs,
     periodMs,
   });
-  return maxSkew?.driftPpm === 0 ? fc.oneof(jumps, strobes) : fc.oneof(jumps, drifts, strobes);
+  if (!maxSkew) return fc.oneof(jumps, drifts, strobes);
+  // Even a short run should reach the bound, which a drift never does.
+  return fc.oneof(
+    { weight: 7, arbitrary: jumps },
+    { weight: maxSkew.driftPpm === 0 ? 0 : 1, arbitrary: drifts },
+    { weight: 2, arbitrary: strobes },
+  );
 }
 
 /** Sets the clocks of these nodes, synchronously if the port is synchronous. */

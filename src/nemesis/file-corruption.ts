@@ -54,7 +54,7 @@ function killAndCorrupt(
 /** Flips one bit in a data file of each affected node. */
 export const bitFlip: Fault<CorruptionFields> = {
   kind: 'bit-flip',
-  summary: 'kills nodes of one minority, flips a bit in a data file and restarts them',
+  summary: 'kills a minority of nodes, flips a bit in a data file and restarts them',
   ...corruption,
   describe: describeNodes('bit flipped on the disk of'),
   inject: (port, fields) =>
@@ -64,7 +64,7 @@ export const bitFlip: Fault<CorruptionFields> = {
 /** Removes the end of a data file of each affected node. */
 export const truncate: Fault<CorruptionFields> = {
   kind: 'truncate',
-  summary: 'kills nodes of one minority, truncates a data file and restarts them',
+  summary: 'kills a minority of nodes, truncates a data file and restarts them',
   ...corruption,
   describe: describeNodes('data file truncated on'),
   inject: (port, fields) =>
@@ -74,7 +74,7 @@ export const truncate: Fault<CorruptionFields> = {
 /** Backs up disks when the fault starts. When it ends, the nodes restart with one file from those backups. */
 export const staleFile: Fault<CorruptionFields> = {
   kind: 'stale-file',
-  summary: 'restarts nodes of one minority with an older version of a data file',
+  summary: 'restarts a minority of nodes with an older version of a data file',
   ...corruption,
   describe: describeNodes('stale data file restored on'),
   inject: (port, fields) =>

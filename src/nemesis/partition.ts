@@ -163,7 +163,7 @@ type MinorityFields = NodesFields & {
  */
 export const minority: Fault<MinorityFields> = {
   kind: 'minority',
-  summary: 'after the other faults, leaves only a quorum healthy, which must keep serving clients',
+  summary: 'after the other faults, takes down a minority; the remaining quorum must keep serving',
   needs: ['partition', 'kill', 'pause'],
   // Long enough for the quorum to recover and then respond.
   atEnd: { durationMs: 4_500 },

@@ -123,10 +123,13 @@ const arbitraryCache = new WeakMap<
 /** Returns the longest interval or duration that is generated for a mean. */
 const longest = (meanMs: number): number => Math.round((meanMs * 9) / 5);
 
-/** Returns the limits of `--clock-skew`. At the fastest drift, a clock reaches it at the end of the longest fault. */
+/**
+ * Returns the limits of `--clock-skew`. The fastest drift uses half of the bound during the longest fault, because a
+ * real cluster may heal late.
+ */
 function maxSkewOf({ clockSkewMs, faultDurationMs }: PlanSettings): ClockSetting | undefined {
   if (clockSkewMs === undefined) return undefined;
-  return { offsetMs: clockSkewMs, driftPpm: Math.floor((clockSkewMs * 1e6) / longest(faultDurationMs)) };
+  return { offsetMs: clockSkewMs, driftPpm: Math.floor((clockSkewMs * 1e6) / 2 / longest(faultDurationMs)) };
 }
 
 /** Generates the faults of one kind. They never overlap each other, but may overlap faults of other kinds. */

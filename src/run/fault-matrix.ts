@@ -31,7 +31,7 @@ export function supportOf(fault: Fault, column: MatrixColumn): Support {
       : { isSupported: true, note: 'the target must implement the admin command' };
   }
   return column === 'existing' && fault.needs.length > 0
-    ? { isSupported: true, note: 'existing({ commands }) must have the commands for it' }
+    ? { isSupported: true, note: 'only if you supply commands for it in existing()' }
     : { isSupported: true };
 }
 

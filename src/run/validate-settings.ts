@@ -72,7 +72,7 @@ function requireClockSkew({ clockSkewMs, faults }: RunSettings, catalog: Catalog
   }
   if (!skewsClocks(faults, catalog)) {
     throw new SettingsError(
-      `--clock-skew sets the size of clock faults, but the faults of this run are: ${faults.join(', ') || 'none'}. Add clock to --faults, or remove --clock-skew.`,
+      `--clock-skew requires the clock fault, but the faults of this run are: ${faults.join(', ') || 'none'}. Add clock to --faults, or remove --clock-skew.`,
     );
   }
 }

@@ -26,7 +26,9 @@ test.each([
     const errors = plan.faults.map(errorOf);
     expect(Math.min(...errors)).toBeGreaterThan(0);
     expect(Math.max(...errors)).toBe(clockSkewMs);
-    expect(errors.filter((error) => error === clockSkewMs).length).toBeGreaterThan(errors.length / 4);
+    expect(errors.filter((error) => error === clockSkewMs).length).toBeGreaterThan(errors.length * 0.6);
+    const drifts = plan.faults.filter(({ shape }) => shape === 'drift');
+    expect(Math.max(0, ...drifts.map(errorOf))).toBeLessThanOrEqual(clockSkewMs / 2);
     expect(plan.faults.map(({ offsetMs }) => offsetMs)).toEqual(
       expect.arrayContaining([clockSkewMs, -clockSkewMs]),
     );
@@ -35,6 +37,17 @@ test.each([
     for (const clock of Object.values(plan.clocks)) expect(clock).toEqual({ offsetMs: 0, driftPpm: 0 });
   },
 );
+
+test.each([
+  [1, [1]],
+  [2, [1]],
+  [3, [1, 2]],
+])('with a bound, a fault on %d nodes skews %j of them', (nodes, sizes) => {
+  const { faults } = drawPlan({ ...settings, nodes, clockSkewMs: 200, timeLimitMs: 200_000 }, builtIn);
+  expect(new Set(faults.map((fault) => (fault['nodes'] as readonly string[]).length))).toEqual(
+    new Set(sizes),
+  );
+});
 
 test('a plan records the skew only if it was set', () => {
   const plan = parsePlan(JSON.stringify(drawPlan({ ...settings, clockSkewMs: 200 }, builtIn)), builtIn);

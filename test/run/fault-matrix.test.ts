@@ -31,6 +31,6 @@ test('the row of a custom fault follows from what it needs, and cells with the s
   ]);
   expect(footnotes).toEqual([
     '1. local processes share this machine’s clock',
-    '2. existing({ commands }) must have the commands for it',
+    '2. only if you supply commands for it in existing()',
   ]);
 });

@@ -72,6 +72,8 @@ const BUCKET_WIDTH = 7;
 const HIT_RADIUS = 8;
 /** Clock offset in milliseconds at which the scale changes from linear to logarithmic. */
 const LINEAR_SKEW_MS = 0.1;
+/** Clock errors that differ by more than this factor need a logarithmic scale, or the small ones would be invisible. */
+const MAX_LINEAR_RATIO = 30;
 
 const nodeColors = ['write', 'read', 'info', 'fail', 'other'];
 const outcomeLegend = [
@@ -430,29 +432,25 @@ function skewPlot(data: RunData, view: View, cluster: PageCluster): Panel {
     width: 3 - 0.5 * (node % nodeColors.length),
     valueAt: (time: number) => clockOffset(node, time, cluster, data.faults),
   }));
-  const errors = [...cluster.clocks, ...data.faults.flatMap(({ effect }) => effect?.clock ?? [])];
-  const max = Math.max(
-    1,
-    ...errors.map(
-      ({ offsetMs, driftPpm }) => Math.abs(offsetMs) + (Math.abs(driftPpm) * data.endedAt) / 1e12,
-    ),
-  );
+  const errorAfter = (duration: number, { offsetMs = 0, driftPpm = 0 } = {}): number =>
+    Math.abs(offsetMs) + (Math.abs(driftPpm) * duration) / 1e12;
+  const errors = [
+    ...cluster.clocks.map((clock) => errorAfter(data.endedAt, clock)),
+    ...data.faults.map(({ from, to, effect }) => errorAfter((to ?? data.endedAt) - from, effect?.clock)),
+  ].filter((error) => error > 0);
+  const max = Math.max(1, ...errors);
+  const isLinear = errors.every((error) => error * MAX_LINEAR_RATIO >= max);
+  const subtitle = `offset of each wall clock from true time${isLinear ? '' : ' (log scale)'}`;
   const legend = nodes.slice(0, nodeColors.length).map(({ name, color }) => [name, color] as const);
-  const panel = plotPanel(
-    data,
-    view,
-    150,
-    { title: 'Clock skew', subtitle: 'offset of each wall clock from true time', legend },
-    () => ({
-      ...sampled(view, nodes),
-      scale: { distr: 4, asinh: LINEAR_SKEW_MS, range: () => [-1.5 * max, 1.5 * max] },
-      axis: {
-        splits: () => [-max, 0, max],
-        filter: (_, splits) => splits,
-        values: (_, splits) => splits.map(formatOffset),
-      },
-    }),
-  );
+  const panel = plotPanel(data, view, 150, { title: 'Clock skew', subtitle, legend }, () => ({
+    ...sampled(view, nodes),
+    scale: { ...(!isLinear && { distr: 4, asinh: LINEAR_SKEW_MS }), range: () => [-1.5 * max, 1.5 * max] },
+    axis: {
+      splits: () => [-max, 0, max],
+      filter: (_, splits) => splits,
+      values: (_, splits) => splits.map(formatOffset),
+    },
+  }));
   const tooltipAt = (x: number): string[] => {
     const time = timeAt(x, view, timeArea(panel.element.clientWidth));
     return ['Clock offsets', ...nodes.map(({ name, valueAt }) => `${name}: ${formatOffset(valueAt(time))}`)];

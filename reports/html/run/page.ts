@@ -41,6 +41,7 @@ export function renderReport(run: RunRecord): string {
     verdict.staleness && link('#staleness', 'Staleness'),
     hasTimeline && link('#timeline', 'Timeline'),
     logs.length > 0 && link('#logs', 'Logs'),
+    history.faults.length > 0 && link('#faults', 'Faults'),
     link('#run', plan ? 'Run' : 'History'),
   ];
   const sections = [

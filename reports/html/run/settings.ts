@@ -123,7 +123,9 @@ function faultsMarkup(run: RunRecord): Content {
   ];
   return [
     failures,
-    collapsible(html`<strong>Faults</strong> ${listInjected(verdict)}`, content, { className: 'folded' }),
+    collapsible(html`<strong id="faults">Faults</strong> ${listInjected(verdict)}`, content, {
+      className: 'folded',
+    }),
   ];
 }
 

@@ -83,7 +83,7 @@ export const thresholdOptions = {
     option: '--max-outage <duration>',
     notation: 'duration',
     help: 'longest outage allowed at the end of the workload, or while no fault is active',
-    defaultHelp: `half of the workload, at least ${TOLERATED_OUTAGE_MS / 1000}s and ${TOLERATED_FAULT_FREE_OUTAGE_MS / 1000}s`,
+    defaultHelp: `half of the workload, but at least ${TOLERATED_OUTAGE_MS / 1000}s at the end and ${TOLERATED_FAULT_FREE_OUTAGE_MS / 1000}s without a fault`,
   },
 } as const;
 

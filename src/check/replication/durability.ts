@@ -89,7 +89,11 @@ export const writeQuorum = defineRegisterChecker({
     const anomalies: Anomaly[] = [];
     let checked = 0;
     if (copies === undefined)
-      return { anomalies, checked, why: 'The number of replicas is not set. Use --copies.' };
+      return {
+        anomalies,
+        checked,
+        why: 'The number of replicas is not set. A target sets it in its claim; `splitbrain check` takes --copies.',
+      };
     if (registers.inspections.length === 0) {
       return { anomalies, checked, why: 'No replica was inspected in the final phase.' };
     }

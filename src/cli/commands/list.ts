@@ -9,6 +9,7 @@ import { formats } from '../../history/formats/import.js';
 import type { Catalog } from '../../run/catalog.js';
 import { faultMatrix } from '../../run/fault-matrix.js';
 import { defaultSettings, SettingsError } from '../../run/settings.js';
+import { needsFaultyDisks } from '../../run/supported-faults.js';
 import { parseList } from '../options.js';
 import { loadProject } from '../project.js';
 import { LOAD_HELP } from '../settings.js';
@@ -71,10 +72,13 @@ const details: Readonly<Record<string, (catalog: Catalog, name: string) => strin
   },
 };
 
-function describeFault({ kind, summary, mayBreak, optIn }: Fault): Row {
+function describeFault({ kind, summary, needs, mayBreak, optIn }: Fault): Row {
   const violable = mayBreak?.guarantees === 'all' ? 'any claim' : mayBreak?.guarantees.join(', ');
   const why = mayBreak ? `: may violate ${violable}, because ${mayBreak.because}` : '';
-  return [kind, mayBreak || optIn ? `${summary} ${pc.yellow(`(opt-in${why})`)}` : summary];
+  const optInAs = (qualifier: string): Row => [kind, `${summary} ${pc.yellow(`(opt-in${qualifier})`)}`];
+  if (mayBreak || optIn) return optInAs(why);
+  if (needsFaultyDisks({ needs }, 'docker', {})) return optInAs(' in Docker');
+  return needs.includes('diskFull') ? optInAs(' for servers in Docker') : [kind, summary];
 }
 
 /** Formats which clusters support each fault, with the reasons as footnotes. */

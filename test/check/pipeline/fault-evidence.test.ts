@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { describeGaps } from '../../../reports/model/campaign-evidence.js';
 import { defineFault } from '../../../src/api/fault.js';
-import { effectiveFaults } from '../../../src/check/pipeline/fault-evidence.js';
+import { effectiveFaults, faultEvidence } from '../../../src/check/pipeline/fault-evidence.js';
 import { builtIn } from '../../../src/cli/builtins.js';
 import { commandLine, type GivenSettings, resolveSettings } from '../../../src/cli/settings.js';
 import type { FaultEffect } from '../../../src/history/fault-effect.js';
+import { pair } from '../../../src/history/pair.js';
 import { catalogOf } from '../../../src/run/catalog.js';
 import { checkRun, checkSimulated } from '../../../src/run/check-run.js';
 import { drawPlan } from '../../../src/run/draw-plan.js';
@@ -127,4 +128,15 @@ test('the command that reproduces a run requires the same effects', () => {
   expect(command({ faults: ['kill'] })).not.toContain('--require-effect');
   expect(command({ faults: ['kill'], requireEffect: [] })).toContain('--require-effect none');
   expect(command({ faults: named({}).faults })).toContain('--require-effect partition,');
+});
+
+test('a heal that fails and leaves its fault in effect is one failure', () => {
+  const event = { process: 'nemesis', type: 'info' } as const;
+  const value = { id: 'kill-1', kind: 'kill' };
+  const effect = { measured: { killed: 1 }, unhealed: { kind: 'down', nodes: ['n1'] } };
+  const history = pair([
+    { ...event, f: 'inject', time: 1, value },
+    { ...event, f: 'heal', time: 2, value: { ...value, effect }, error: { kind: 'crash', text: 'no' } },
+  ]);
+  expect(faultEvidence(history, [])[0]?.failed).toEqual({ count: 1, why: 'it could not be healed: no' });
 });
