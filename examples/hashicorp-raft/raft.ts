@@ -29,6 +29,7 @@ export default defineTarget({
       `-no-sync=${options['noSync'] === true}`,
     ],
     joined: async ({ address }) => (await leaderAt(address)) !== '',
+    joinTimeoutMs: 20_000,
     leader: ({ address }, { signal }) => leaderAt(address, signal),
   }),
   client: ({ url }) => ({

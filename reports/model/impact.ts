@@ -78,7 +78,7 @@ export function describeDelays(delays: readonly FaultDelay[] = []): string | und
 }
 
 /** Returns notes on a run that found nothing but may have tested less than it appears to. */
-export function impactNotes({ verdict, clusterKind }: RunRecord): string[] {
+export function impactNotes({ verdict, history, clusterKind }: RunRecord): string[] {
   const { impact, evidence, valid, causes } = verdict;
   if (valid === false) return [];
   const { executed = 0, refusedByFollowers = 0 } = evidence ?? {};
@@ -93,6 +93,8 @@ export function impactNotes({ verdict, clusterKind }: RunRecord): string[] {
       `The faults caused ${observed}, so failover may be untested. Try a longer --fault-duration or --time-limit.`,
     refusedByFollowers > executed / 4 &&
       clusterKind !== 'simulation' &&
+      // A client that redirects is still refused while there is no leader.
+      history.operations.every(({ redirectedFrom }) => redirectedFrom === undefined) &&
       `Followers refused ${outOf(refusedByFollowers, executed)} operations. To retry them on the leader, throw new Redirect(leader) in the client.`,
   ]);
 }

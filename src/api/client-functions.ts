@@ -23,7 +23,7 @@ export class Redirect extends Refused {
   constructor(leader?: string | null) {
     super(leader ? `The leader is ${leader}` : 'This node is not the leader');
     // A JavaScript client may pass a URL or a number.
-    this.leader = leader ? String(leader as unknown) : undefined;
+    this.leader = leader ? String(leader) : undefined;
   }
 }
 

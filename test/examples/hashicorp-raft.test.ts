@@ -34,5 +34,8 @@ describeWithDocker('hashicorp/raft as a static binary in a scratch image', () =>
     const { faults } = JSON.parse(ended.out) as Verdict;
     const effective = faults.filter((fault) => (fault.effective ?? 0) > 0).map(({ kind }) => kind);
     expect(effective.sort()).toEqual(['clock', 'partition', 'power-loss']);
+    expect(readFileSync(join(cwd, 'store', 'latest', 'index.html'), 'utf8')).not.toContain(
+      'Followers refused',
+    );
   });
 });

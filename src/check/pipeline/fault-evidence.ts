@@ -56,7 +56,11 @@ export function faultEvidence(
     const failures = [
       ...failedFaults
         .filter((failure) => failure.kind === kind)
-        .map(({ attempt, why }) => `it could not be ${attempt === 'inject' ? 'injected' : 'healed'}: ${why}`),
+        // Further lines quote the node's log.
+        .map(
+          ({ attempt, why }) =>
+            `it could not be ${attempt === 'inject' ? 'injected' : 'healed'}: ${why.split('\n', 1).join()}`,
+        ),
       ...effects.flatMap(({ unhealed }) => (unhealed ? describeUnhealed(unhealed) : [])),
     ];
     const [why] = failures;

@@ -11,7 +11,7 @@ import { getOrInsert } from '../../base/collections.js';
 import type { Addresses, LinkChange, Network } from '../real/runtime.js';
 import { type LinkState, LinkStates, totalOf, type Traffic } from './link-state.js';
 
-const POLL_MS = 20;
+const POLL_MS = 50;
 
 /** The packet filter of one node. Calls are executed in order. */
 export interface PacketFilter {
